@@ -76,7 +76,7 @@ class ConsumerIT {
     }
 
     @Test
-    void actdNode_resolvesTheJarsOfTheServer_withoutLogback() throws IOException {
+    void actdNodeDependency_resolvesServerJarsWithoutLogback() throws IOException {
         var resolved = projects.jars("embedded");
         var server = MavenProjects.list(MavenProjects.ROOT.resolve("node/target/actd/lib")).stream()
                 .map(jar -> jar.getFileName().toString())
@@ -89,13 +89,13 @@ class ConsumerIT {
     }
 
     @Test
-    void embeddedExample_withoutSlf4jProvider_servesAndExits() throws Exception {
+    void embeddedWithoutSlf4jProvider_servesAndExits() throws Exception {
         var output = projects.runMain("embedded", "-Dport=" + Ports.free());
         assertTrue(output.contains("serving at [http://127.0.0.1:"), output);
     }
 
     @Test
-    void embeddedExample_inApplicationWithOwnLogAndPekkoSettings_usesTheLogAndIgnoresTheSettings() throws Exception {
+    void embeddedInApplication_usesItsLoggerAndIgnoresItsPekkoConfig() throws Exception {
         // The verifier loads classes that the code only mentions, such as those of Logback.
         var output = projects.runMain(
                 "application", "-XX:+BytecodeVerificationRemote", "-Dport=" + Ports.free(), "-Doptional.features=true");

@@ -22,15 +22,15 @@ import org.junit.jupiter.api.Test;
 /** Runs each example as a process, as a user would. */
 @ActdTest
 class ExamplesIT {
-    private final List<Program> programs = new ArrayList<>();
+    private final List<ExampleProcess> processes = new ArrayList<>();
 
     /** A running example with its output. */
-    private static final class Program {
+    private static final class ExampleProcess {
         final Process process;
         final List<String> lines = new CopyOnWriteArrayList<>();
         private final Thread reader;
 
-        Program(Class<?> example, String... arguments) throws IOException {
+        ExampleProcess(Class<?> example, String... arguments) throws IOException {
             var command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:TieredStopAtLevel=1",
@@ -53,76 +53,77 @@ class ExamplesIT {
             }
         }
 
-        boolean says(String text) {
+        boolean hasPrinted(String text) {
             return lines.stream().anyMatch(line -> line.contains(text));
         }
 
         void await(String text) {
-            while (!says(text)) {
-                assertTrue(process.isAlive() || reader.isAlive() || says(text), lines::toString);
+            while (!hasPrinted(text)) {
+                assertTrue(process.isAlive() || reader.isAlive() || hasPrinted(text), lines::toString);
                 LockSupport.parkNanos(10_000_000);
             }
         }
 
-        void end() throws InterruptedException {
+        void awaitExit() throws InterruptedException {
             assertEquals(0, process.waitFor(), lines::toString);
             reader.join();
         }
     }
 
-    private Program run(Class<?> example, String... arguments) throws IOException {
-        var program = new Program(example, arguments);
-        programs.add(program);
-        return program;
+    private ExampleProcess run(Class<?> example, String... arguments) throws IOException {
+        var process = new ExampleProcess(example, arguments);
+        processes.add(process);
+        return process;
     }
 
     @AfterEach
     void killAll() throws InterruptedException {
-        for (var program : programs) program.process.destroyForcibly().waitFor();
+        for (var process : processes) process.process.destroyForcibly().waitFor();
     }
 
     @Test
-    void a_setting_changes(ActdCluster cluster, Store store) throws Exception {
-        var program = run(LiveSettings.class, cluster.endpoints());
-        program.await("the limit is 10");
+    void liveSettings_printsEachNewValue(ActdCluster cluster, Store store) throws Exception {
+        var process = run(LiveSettings.class, cluster.endpoints());
+        process.await("the limit is 10");
         store.put("config/shop/limit", "50");
-        program.await("the limit is 50");
+        process.await("the limit is 50");
         store.put("config/shop/limit", "0");
-        program.end();
+        process.awaitExit();
     }
 
     @Test
-    void an_address_is_found(ActdCluster cluster) throws Exception {
-        var program = run(FindServices.class, cluster.endpoints(), "10.0.0.7:8080");
-        program.end();
-        assertTrue(program.says("billing is at [10.0.0.7:8080]"), program.lines::toString);
+    void findServices_printsRegisteredAddress(ActdCluster cluster) throws Exception {
+        var process = run(FindServices.class, cluster.endpoints(), "10.0.0.7:8080");
+        process.awaitExit();
+        assertTrue(process.hasPrinted("billing is at [10.0.0.7:8080]"), process.lines::toString);
     }
 
     @Test
-    void each_leader_has_its_turn(ActdCluster cluster) throws Exception {
-        for (var program : List.of(
+    void electLeader_eachInstanceLeadsInTurn(ActdCluster cluster) throws Exception {
+        for (var process : List.of(
                 run(ElectLeader.class, cluster.endpoints(), "one"),
                 run(ElectLeader.class, cluster.endpoints(), "two"))) {
-            program.end();
-            assertTrue(program.says("wrote the report"), program.lines::toString);
+            process.awaitExit();
+            assertTrue(process.hasPrinted("wrote the report"), process.lines::toString);
         }
     }
 
     @Test
-    void a_cluster_of_three_keeps_its_auditor(ActdCluster cluster) throws Exception {
-        var nodes = new ArrayList<Program>();
+    void singletonNodeKilled_anotherNodeRunsAuditor(ActdCluster cluster) throws Exception {
+        var nodes = new ArrayList<ExampleProcess>();
         for (int i = 0; i < 3; i++) nodes.add(run(ClusterNode.class, cluster.endpoints()));
         for (var node : nodes) node.await("this node is in the cluster");
         for (int i = 0; i < 10; i++) {
             var account = "account-" + i + " is here";
-            while (nodes.stream().noneMatch(node -> node.says(account))) LockSupport.parkNanos(1_000_000);
+            while (nodes.stream().noneMatch(node -> node.hasPrinted(account))) LockSupport.parkNanos(1_000_000);
         }
-        while (nodes.stream().noneMatch(node -> node.says("the auditor"))) LockSupport.parkNanos(1_000_000);
-        var home = nodes.stream().filter(node -> node.says("the auditor")).toList();
+        while (nodes.stream().noneMatch(node -> node.hasPrinted("the auditor"))) LockSupport.parkNanos(1_000_000);
+        var home = nodes.stream().filter(node -> node.hasPrinted("the auditor")).toList();
         assertEquals(1, home.size());
         home.getFirst().process.destroyForcibly();
         nodes.remove(home.getFirst());
-        while (nodes.stream().noneMatch(node -> node.says("the auditor"))) LockSupport.parkNanos(1_000_000);
-        assertEquals(1, nodes.stream().filter(node -> node.says("the auditor")).count());
+        while (nodes.stream().noneMatch(node -> node.hasPrinted("the auditor"))) LockSupport.parkNanos(1_000_000);
+        assertEquals(
+                1, nodes.stream().filter(node -> node.hasPrinted("the auditor")).count());
     }
 }

@@ -22,7 +22,7 @@ final class MavenProjects {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String VERSION = System.getProperty("actd.version");
     private static final String JAVA_HOME = System.getProperty("java.home");
-    private static final String QUICK_START = System.getProperty("consumer.jvm.options");
+    private static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options");
 
     private final Path dir;
     private final List<String> names = new ArrayList<>();
@@ -88,7 +88,7 @@ final class MavenProjects {
                 Path.of(System.getProperty("consumer.maven.home"), "bin", "mvn").toString(),
                 "--batch-mode",
                 "-Dmaven.repo.local=" + repository(),
-                "-DargLine=" + QUICK_START,
+                "-DargLine=" + JVM_OPTIONS,
                 "-Dmdep.outputFile=target/classpath",
                 "test",
                 "dependency:build-classpath"));
@@ -171,7 +171,7 @@ final class MavenProjects {
      */
     String runMain(String name, String... options) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(Path.of(JAVA_HOME, "bin", "java").toString()));
-        command.addAll(List.of(QUICK_START.split(" +")));
+        command.addAll(List.of(JVM_OPTIONS.split(" +")));
         command.addAll(List.of(options));
         command.addAll(List.of("-cp", "target/classes" + File.pathSeparator + classPath(name), "Main"));
         return run(dir.resolve(name), command);
@@ -184,7 +184,7 @@ final class MavenProjects {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().put("JAVA_HOME", JAVA_HOME);
-        builder.environment().merge("MAVEN_OPTS", QUICK_START, (given, quick) -> given + " " + quick);
+        builder.environment().merge("MAVEN_OPTS", JVM_OPTIONS, (given, quick) -> given + " " + quick);
         builder.environment().keySet().removeAll(List.of("MAVEN_ARGS", "MAVEN_BASEDIR"));
         var process = builder.start();
         try {

@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.Call.Effect;
+import io.actd.client.Call.Idempotency;
 import io.actd.client.Settings.Login;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
@@ -20,12 +20,12 @@ import java.util.function.Function;
  */
 final class ActiveCalls {
     private static final long SWEEP_MILLIS = 10;
-    private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
+    private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
 
     private final Settings settings;
     private final Endpoints endpoints;
     private final ScheduledExecutorService timer;
-    private final AuthToken tokens;
+    private final AuthToken authToken;
     private final Set<Call<?, ?, ?>> running = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean sweeping = new AtomicBoolean();
     private volatile boolean closed;
@@ -34,7 +34,7 @@ final class ActiveCalls {
         this.settings = settings;
         this.endpoints = endpoints;
         this.timer = timer;
-        this.tokens = new AuthToken(settings.login(), this::login);
+        this.authToken = new AuthToken(settings.login(), this::login);
     }
 
     Settings settings() {
@@ -45,25 +45,25 @@ final class ActiveCalls {
         return endpoints;
     }
 
-    AuthToken tokens() {
-        return tokens;
+    AuthToken authToken() {
+        return authToken;
     }
 
-    <Q, A, R> Call<Q, A, R> call(MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Effect effect) {
+    <Q, A, R> Call<Q, A, R> call(MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Idempotency effect) {
         return call(method, request, result, effect, settings.timeout());
     }
 
     <Q, A, R> Call<Q, A, R> call(
-            MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Effect effect, Duration timeout) {
+            MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Idempotency effect, Duration timeout) {
         var call = new Call<>(this, method, request, result, effect, timeout);
         running.add(call);
         if (closed) {
-            ended(call);
+            remove(call);
             call.completeExceptionally(closedException());
             return call;
         }
-        sweepLater();
-        call.next();
+        scheduleSweep();
+        call.tryNextEndpoint();
         return call;
     }
 
@@ -72,21 +72,22 @@ final class ActiveCalls {
                 .setName(login.user())
                 .setPassword(login.password())
                 .build();
-        var call = call(AuthGrpc.getAuthenticateMethod(), request, AuthenticateResponse::getToken, Effect.READ);
+        var call =
+                call(AuthGrpc.getAuthenticateMethod(), request, AuthenticateResponse::getToken, Idempotency.READ_ONLY);
         var token = new CompletableFuture<String>();
         call.whenComplete((text, failure) -> {
             if (failure == null) token.complete(text);
-            else if (AUTH_IS_OFF.equals(failure.getMessage())) token.complete("");
+            else if (AUTH_NOT_ENABLED.equals(failure.getMessage())) token.complete("");
             else token.completeExceptionally(failure);
         });
         return token;
     }
 
-    void ended(Call<?, ?, ?> call) {
+    void remove(Call<?, ?, ?> call) {
         running.remove(call);
     }
 
-    private void sweepLater() {
+    private void scheduleSweep() {
         if (sweeping.get() || !sweeping.compareAndSet(false, true)) return;
         if (!closed) timer.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -97,7 +98,7 @@ final class ActiveCalls {
             for (var call : running) call.tick(now);
         } finally {
             sweeping.set(false);
-            if (!running.isEmpty()) sweepLater();
+            if (!running.isEmpty()) scheduleSweep();
         }
     }
 

@@ -15,95 +15,95 @@ import java.util.function.Function;
  */
 public final class AsyncStore {
     private final Settings settings;
-    private final RpcClient requests;
+    private final RpcClient rpc;
     private final WatchMultiplexer watches;
     private final ScheduledExecutorService timer;
     private final Executor executor;
 
     AsyncStore(
             Settings settings,
-            RpcClient requests,
+            RpcClient rpc,
             WatchMultiplexer watches,
             ScheduledExecutorService timer,
             Executor executor) {
         this.settings = settings;
-        this.requests = requests;
+        this.rpc = rpc;
         this.watches = watches;
         this.timer = timer;
         this.executor = executor;
     }
 
     /** Completes the stage on a virtual thread, not on a network thread. */
-    private <A, R> CompletionStage<R> hand(CompletableFuture<A> call, Function<A, R> result) {
-        var handed = new CompletableFuture<R>();
-        call.whenComplete((answer, failure) -> executor.execute(() -> {
-            if (failure == null) handed.complete(result.apply(answer));
-            else handed.completeExceptionally(Store.unwrap(failure));
+    private <A, R> CompletionStage<R> toStage(CompletableFuture<A> call, Function<A, R> result) {
+        var stage = new CompletableFuture<R>();
+        call.whenComplete((response, failure) -> executor.execute(() -> {
+            if (failure == null) stage.complete(result.apply(response));
+            else stage.completeExceptionally(Store.unwrap(failure));
         }));
-        return handed;
+        return stage;
     }
 
     /** {@link Store#get(String)}. */
     public CompletionStage<Optional<KeyValue>> get(String key) {
-        return hand(requests.get(Op.get(key)), Result.Got::first);
+        return toStage(rpc.get(Op.get(key)), Result.GetResult::first);
     }
 
     /** {@link Store#get(Op.Get)}. */
-    public CompletionStage<Result.Got> get(Op.Get get) {
-        return hand(requests.get(get), Function.identity());
+    public CompletionStage<Result.GetResult> get(Op.Get get) {
+        return toStage(rpc.get(get), Function.identity());
     }
 
-    /** {@link Store#copy}. */
-    public CompletionStage<Result.Got> copy(Keys keys) {
-        return hand(requests.copy(keys), Function.identity());
+    /** {@link Store#getAll}. */
+    public CompletionStage<Result.GetResult> getAll(Keys keys) {
+        return toStage(rpc.getAll(keys), Function.identity());
     }
 
     /** {@link Store#put(String, String)}. */
     public CompletionStage<Long> put(String key, String value) {
-        return hand(requests.put(Op.put(key, value)), Result.Written::revision);
+        return toStage(rpc.put(Op.put(key, value)), Result.PutResult::revision);
     }
 
     /** {@link Store#put(Op.Put)}. */
-    public CompletionStage<Result.Written> put(Op.Put put) {
-        return hand(requests.put(put), Function.identity());
+    public CompletionStage<Result.PutResult> put(Op.Put put) {
+        return toStage(rpc.put(put), Function.identity());
     }
 
     /** {@link Store#delete(String)}. */
     public CompletionStage<Boolean> delete(String key) {
-        return hand(requests.delete(Op.delete(key)), deleted -> deleted.count() > 0);
+        return toStage(rpc.delete(Op.delete(key)), deleted -> deleted.count() > 0);
     }
 
     /** {@link Store#delete(Op.Delete)}. */
-    public CompletionStage<Result.Deleted> delete(Op.Delete delete) {
-        return hand(requests.delete(delete), Function.identity());
+    public CompletionStage<Result.DeleteResult> delete(Op.Delete delete) {
+        return toStage(rpc.delete(delete), Function.identity());
     }
 
     /** {@link Store#when}. */
-    public Transaction<CompletionStage<Result.Committed>> when(Condition... conditions) {
+    public Transaction<CompletionStage<Result.TxnResult>> when(Condition... conditions) {
         return Transaction.when(
                 List.of(conditions),
                 settings.timeout(),
-                (txn, repeatable, timeout) -> hand(requests.commit(txn, repeatable, timeout), Function.identity()));
+                (txn, idempotent, timeout) -> toStage(rpc.commit(txn, idempotent, timeout), Function.identity()));
     }
 
     /** {@link Store#compact}. */
     public CompletionStage<Void> compact(long revision) {
-        return hand(requests.compact(revision), Function.identity());
+        return toStage(rpc.compact(revision), Function.identity());
     }
 
     /** {@link Store#session()}. */
     public CompletionStage<Session> session() {
-        return session(Session.DEFAULT_LIFE);
+        return session(Session.DEFAULT_TTL);
     }
 
     /** {@link Store#session(Duration)}. */
-    public CompletionStage<Session> session(Duration life) {
-        return hand(Session.open(requests, timer, executor, life), Function.identity());
+    public CompletionStage<Session> session(Duration ttl) {
+        return toStage(Session.open(rpc, timer, executor, ttl), Function.identity());
     }
 
     /** {@link Store#watch(Keys, long, WatchListener)}; completes when the server has created the watch. */
     public CompletionStage<Watch> watch(Keys keys, long from, WatchListener listener) {
-        return begin(watches.open(keys, from, false, listener));
+        return awaitCreated(watches.open(keys, from, false, listener));
     }
 
     /** {@link Store#watch(Keys, WatchListener)}. */
@@ -118,10 +118,10 @@ public final class AsyncStore {
 
     /** {@link Store#watchWithPrevious}. */
     public CompletionStage<Watch> watchWithPrevious(Keys keys, long from, WatchListener listener) {
-        return begin(watches.open(keys, from, true, listener));
+        return awaitCreated(watches.open(keys, from, true, listener));
     }
 
-    private CompletionStage<Watch> begin(WatchState watcher) {
-        return hand(watcher.begunWithin(settings.timeout()), Function.identity());
+    private CompletionStage<Watch> awaitCreated(WatchState watcher) {
+        return toStage(watcher.createdWithin(settings.timeout()), Function.identity());
     }
 }

@@ -18,7 +18,7 @@ final class AuthToken {
         this.authenticate = authenticate;
     }
 
-    boolean areUsed() {
+    boolean isEnabled() {
         return login != null;
     }
 
@@ -29,7 +29,7 @@ final class AuthToken {
     }
 
     /** Reports that the server rejected {@code token}. If it is still the cached token, the next call logs in again. */
-    synchronized void expired(String token) {
+    synchronized void invalidate(String token) {
         if (current != null && current.isDone() && !current.isCompletedExceptionally()) {
             if (current.join().equals(token)) current = null;
         }

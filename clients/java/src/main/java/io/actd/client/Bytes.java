@@ -34,7 +34,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes);
     }
 
-    byte[] unsafe() {
+    byte[] unsafeArray() {
         return bytes;
     }
 
@@ -48,27 +48,27 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.clone();
     }
 
-    /** Returns these bytes followed by {@code more} in UTF-8. */
-    public Bytes plus(String more) {
-        return plus(of(more));
+    /** Returns these bytes followed by {@code suffix} in UTF-8. */
+    public Bytes concat(String suffix) {
+        return concat(of(suffix));
     }
 
-    /** Returns these bytes followed by {@code more}. */
-    public Bytes plus(Bytes more) {
-        byte[] both = Arrays.copyOf(bytes, bytes.length + more.bytes.length);
-        System.arraycopy(more.bytes, 0, both, bytes.length, more.bytes.length);
+    /** Returns these bytes followed by {@code suffix}. */
+    public Bytes concat(Bytes suffix) {
+        byte[] both = Arrays.copyOf(bytes, bytes.length + suffix.bytes.length);
+        System.arraycopy(suffix.bytes, 0, both, bytes.length, suffix.bytes.length);
         return new Bytes(both);
     }
 
     /** These bytes without the first {@code count}. */
-    public Bytes after(int count) {
+    public Bytes substring(int count) {
         return new Bytes(Arrays.copyOfRange(bytes, count, bytes.length));
     }
 
-    /** Whether these bytes begin with {@code start}. */
-    public boolean startsWith(Bytes start) {
-        int length = start.bytes.length;
-        return bytes.length >= length && Arrays.equals(bytes, 0, length, start.bytes, 0, length);
+    /** Whether these bytes begin with {@code prefix}. */
+    public boolean startsWith(Bytes prefix) {
+        int length = prefix.bytes.length;
+        return bytes.length >= length && Arrays.equals(bytes, 0, length, prefix.bytes, 0, length);
     }
 
     /**

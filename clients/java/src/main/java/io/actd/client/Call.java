@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.ErrorClassifier.Next;
+import io.actd.client.ErrorClassifier.Action;
 import io.actd.protocol.api.AuthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -32,40 +32,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class Call<Q, A, R> extends CompletableFuture<R> {
     /** Whether a request may be executed twice. */
-    enum Effect {
+    enum Idempotency {
         /** The request changes nothing. */
-        READ,
+        READ_ONLY,
         /** A second execution is harmless. */
-        REPEATABLE,
+        IDEMPOTENT,
         /** The request is retried only if it was certainly not executed. */
-        ONCE
+        AT_MOST_ONCE
     }
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-    private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
-    private static final int LONGEST_PAUSE = 4;
-    private static final int LOGINS = 3;
+    private static final long INITIAL_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
+    private static final int MAX_BACKOFF_SHIFT = 4;
+    private static final int MAX_LOGINS = 3;
 
     private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
     private final Q request;
     private final Function<A, R> result;
-    private final Effect effect;
+    private final Idempotency idempotency;
     private final long deadline;
-    private final long patienceNanos;
+    private final long hedgeDelayNanos;
 
     /** The nanoTime at which {@link #tick} next has work. Until then it takes no lock. */
-    private volatile long due;
+    private volatile long nextTickNanos;
 
     // This field and all below are guarded by this.
     private final List<Attempt> running = new ArrayList<>(2);
     private final Set<Endpoint> tried = new HashSet<>(4);
     private final Map<String, String> failures = new LinkedHashMap<>(4);
-    private boolean over;
-    private boolean mayBeDone;
-    private boolean paused;
+    private boolean finished;
+    private boolean mayBeExecuted;
+    private boolean backingOff;
     private long resumeAt;
     private int rounds;
     private int logins;
@@ -75,16 +75,16 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             MethodDescriptor<Q, A> method,
             Q request,
             Function<A, R> result,
-            Effect effect,
+            Idempotency idempotency,
             Duration timeout) {
         this.calls = calls;
         this.method = method;
         this.request = request;
         this.result = result;
-        this.effect = effect;
+        this.idempotency = idempotency;
         this.deadline = System.nanoTime() + timeout.toNanos();
-        this.due = deadline;
-        this.patienceNanos = Math.min(calls.settings().patience().toNanos(), timeout.toNanos() / 3);
+        this.nextTickNanos = deadline;
+        this.hedgeDelayNanos = Math.min(calls.settings().hedgeDelay().toNanos(), timeout.toNanos() / 3);
     }
 
     /**
@@ -98,74 +98,74 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         return headers;
     }
 
-    private void dueBy(long nanos) {
-        if (nanos - due < 0) due = nanos;
+    private void scheduleTickBy(long nanos) {
+        if (nanos - nextTickNanos < 0) nextTickNanos = nanos;
     }
 
-    void next() {
+    void tryNextEndpoint() {
         Endpoint endpoint;
         synchronized (this) {
-            if (over || isDone()) return;
+            if (finished || isDone()) return;
             endpoint = calls.endpoints().next(tried);
             if (endpoint == null) {
                 if (!running.isEmpty()) return;
                 tried.clear();
-                paused = true;
-                resumeAt = System.nanoTime() + (FIRST_PAUSE_NANOS << Math.min(rounds++, LONGEST_PAUSE));
-                dueBy(resumeAt);
+                backingOff = true;
+                resumeAt = System.nanoTime() + (INITIAL_BACKOFF_NANOS << Math.min(rounds++, MAX_BACKOFF_SHIFT));
+                scheduleTickBy(resumeAt);
                 return;
             }
             tried.add(endpoint);
         }
         if (method == AuthGrpc.getAuthenticateMethod()) {
-            begin(endpoint, "");
+            startAttempt(endpoint, "");
             return;
         }
-        var token = calls.tokens().current();
+        var token = calls.authToken().current();
         if (token.isDone() && !token.isCompletedExceptionally()) {
-            begin(endpoint, token.join());
+            startAttempt(endpoint, token.join());
         } else {
             token.whenComplete((text, failure) -> {
-                if (failure == null) begin(endpoint, text);
+                if (failure == null) startAttempt(endpoint, text);
                 else fail(failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure);
             });
         }
     }
 
-    private void begin(Endpoint endpoint, String token) {
+    private void startAttempt(Endpoint endpoint, String token) {
         var attempt = new Attempt(endpoint, token);
         synchronized (this) {
-            if (over || isDone()) return;
+            if (finished || isDone()) return;
             running.add(attempt);
-            dueBy(attempt.patientUntil);
+            scheduleTickBy(attempt.hedgeAtNanos);
         }
-        endpoint.wake();
+        endpoint.reconnectIfFailed();
         attempt.start();
     }
 
-    private void finish(A answer) {
+    private void succeed(A response) {
         R value;
         try {
-            value = result.apply(answer);
+            value = result.apply(response);
         } catch (StoreException e) {
             fail(e);
             return;
         }
         complete(value);
-        end();
+        cancelAttempts();
     }
 
     private void fail(Throwable failure) {
         completeExceptionally(failure);
-        end();
+        cancelAttempts();
     }
 
     /** Cancels all attempts that are still running. */
-    private void end() {
-        calls.ended(this);
+    private void cancelAttempts() {
+        calls.remove(this);
         List<Attempt> others;
         synchronized (this) {
-            over = true;
+            finished = true;
             if (running.isEmpty()) return;
             others = List.copyOf(running);
         }
@@ -175,7 +175,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     @Override
     public boolean cancel(boolean mayInterrupt) {
         boolean first = super.cancel(mayInterrupt);
-        end();
+        cancelAttempts();
         return first;
     }
 
@@ -184,92 +184,94 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
      * milliseconds; there is no other timer.
      */
     void tick(long now) {
-        if (now - due < 0) return;
+        if (now - nextTickNanos < 0) return;
         boolean resume = false;
-        boolean conclude = false;
-        var silent = new ArrayList<Attempt>(0);
+        boolean timedOut = false;
+        var overdue = new ArrayList<Attempt>(0);
         synchronized (this) {
-            if (over) return;
+            if (finished) return;
             if (now - deadline >= 0) {
-                over = true;
-                conclude = running.isEmpty();
-                silent.addAll(running);
+                finished = true;
+                timedOut = running.isEmpty();
+                overdue.addAll(running);
             } else {
-                resume = paused && now - resumeAt >= 0;
-                if (resume) paused = false;
-                due = deadline;
-                if (paused) dueBy(resumeAt);
+                resume = backingOff && now - resumeAt >= 0;
+                if (resume) backingOff = false;
+                nextTickNanos = deadline;
+                if (backingOff) scheduleTickBy(resumeAt);
                 for (var attempt : running) {
-                    if (attempt.isSilent(now)) silent.add(attempt);
-                    else if (!attempt.noticed) dueBy(attempt.patientUntil);
+                    if (attempt.becameOverdue(now)) overdue.add(attempt);
+                    else if (!attempt.overdueReported) scheduleTickBy(attempt.hedgeAtNanos);
                 }
             }
         }
-        if (conclude) conclude();
-        else if (resume) next();
-        for (var attempt : silent) {
+        if (timedOut) failWithTimeout();
+        else if (resume) tryNextEndpoint();
+        for (var attempt : overdue) {
             if (now - deadline >= 0) attempt.cancel();
-            else onSilence(attempt);
+            else onOverdue(attempt);
         }
     }
 
-    private void onSilence(Attempt attempt) {
-        calls.endpoints().avoid(attempt.endpoint);
-        if (calls.endpoints().isOne()) return;
+    private void onOverdue(Attempt attempt) {
+        calls.endpoints().failOver(attempt.endpoint);
+        if (calls.endpoints().isSingle()) return;
         if (!attempt.sent) attempt.cancel();
-        else if (effect != Effect.ONCE) next();
+        else if (idempotency != Idempotency.AT_MOST_ONCE) tryNextEndpoint();
     }
 
     /** Fails the call after its deadline, once all attempts have closed and it is known whether each was sent. */
-    private void conclude() {
+    private void failWithTimeout() {
         String reasons;
         boolean unknown;
         synchronized (this) {
-            unknown = mayBeDone && effect != Effect.READ;
+            unknown = mayBeExecuted && idempotency != Idempotency.READ_ONLY;
             reasons = failures.isEmpty() ? "no response" : String.join("; ", failures.values());
         }
         fail(
                 unknown
-                        ? new OutcomeUnknownException("timed out, the request may have been executed: " + reasons, "UNKNOWN")
+                        ? new OutcomeUnknownException(
+                                "timed out, the request may have been executed: " + reasons, "UNKNOWN")
                         : new StoreUnavailableException("no endpoint responded in time: " + reasons, "UNAVAILABLE"));
     }
 
-    private void closed(Attempt attempt, Status status) {
-        var next = attempt.sent ? ErrorClassifier.next(status) : Next.ELSEWHERE;
+    private void onAttemptClosed(Attempt attempt, Status status) {
+        var tryNextEndpoint = attempt.sent ? ErrorClassifier.classify(status) : Action.FAIL_OVER;
         boolean last;
-        boolean timeIsUp;
+        boolean timedOut;
         synchronized (this) {
             running.remove(attempt);
             last = running.isEmpty();
-            if (next == Next.UNKNOWN) mayBeDone = true;
+            if (tryNextEndpoint == Action.OUTCOME_UNKNOWN) mayBeExecuted = true;
             failures.put(attempt.endpoint.url, attempt.reason(status));
-            if (next == Next.LOGIN && (!calls.tokens().areUsed() || ++logins > LOGINS)) next = Next.REFUSED;
-            if (next == Next.LOGIN) tried.remove(attempt.endpoint);
-            timeIsUp = over;
+            if (tryNextEndpoint == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
+                tryNextEndpoint = Action.REJECTED;
+            if (tryNextEndpoint == Action.LOGIN) tried.remove(attempt.endpoint);
+            timedOut = finished;
         }
         if (isDone()) return;
-        if (timeIsUp) {
-            if (next == Next.REFUSED) fail(ErrorClassifier.exception(status));
-            else if (last) conclude();
+        if (timedOut) {
+            if (tryNextEndpoint == Action.REJECTED) fail(ErrorClassifier.toException(status));
+            else if (last) failWithTimeout();
             return;
         }
-        switch (next) {
-            case REFUSED -> fail(ErrorClassifier.exception(status));
+        switch (tryNextEndpoint) {
+            case REJECTED -> fail(ErrorClassifier.toException(status));
             case LOGIN -> {
-                calls.tokens().expired(attempt.token);
-                next();
+                calls.authToken().invalidate(attempt.token);
+                tryNextEndpoint();
             }
-            case ELSEWHERE -> {
-                calls.endpoints().avoid(attempt.endpoint);
-                next();
+            case FAIL_OVER -> {
+                calls.endpoints().failOver(attempt.endpoint);
+                tryNextEndpoint();
             }
-            case UNKNOWN -> {
-                calls.endpoints().avoid(attempt.endpoint);
-                if (effect == Effect.ONCE)
+            case OUTCOME_UNKNOWN -> {
+                calls.endpoints().failOver(attempt.endpoint);
+                if (idempotency == Idempotency.AT_MOST_ONCE)
                     fail(new OutcomeUnknownException(
                             "the request may have been executed: " + attempt.reason(status),
                             status.getCode().name()));
-                else next();
+                else tryNextEndpoint();
             }
         }
     }
@@ -278,11 +280,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final class Attempt extends ClientCall.Listener<A> {
         final Endpoint endpoint;
         final String token;
-        private final long patientUntil = System.nanoTime() + patienceNanos;
+        private final long hedgeAtNanos = System.nanoTime() + hedgeDelayNanos;
         private final ClientCall<Q, A> call;
-        private boolean noticed;
-        private volatile boolean givenUp;
-        private @Nullable A answer;
+        private boolean overdueReported;
+        private volatile boolean abandoned;
+        private @Nullable A response;
         /** Whether any part of the request may have reached the network. */
         volatile boolean sent;
 
@@ -314,43 +316,44 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 if (method.getType() == MethodType.UNARY) call.halfClose();
             } catch (IllegalStateException e) {
                 // Another thread has cancelled the call. gRPC calls onClose only for calls that were started.
-                if (!started) closed(this, Status.CANCELLED);
+                if (!started) onAttemptClosed(this, Status.CANCELLED);
             }
         }
 
-        /** Returns true once, when there has been no response for longer than {@link Settings#patience}. */
-        boolean isSilent(long now) {
-            if (noticed || now - patientUntil < 0) return false;
-            noticed = true;
+        /** Returns true once, when there has been no response for longer than {@link Settings#hedgeDelay}. */
+        boolean becameOverdue(long now) {
+            if (overdueReported || now - hedgeAtNanos < 0) return false;
+            overdueReported = true;
             return true;
         }
 
         void cancel() {
-            givenUp = true;
+            abandoned = true;
             call.cancel("attempt abandoned", null);
         }
 
         String reason(Status status) {
             return endpoint.url + ": "
-                    + (!givenUp ? ErrorClassifier.text(status) : sent ? "no response" : "no connection");
+                    + (!abandoned ? ErrorClassifier.text(status) : sent ? "no response" : "no connection");
         }
 
         @Override
         public void onMessage(A message) {
-            if (method.getType() == MethodType.UNARY) answer = message;
-            else if (ProtoConverter.isAnswer(message)) finish(message);
+            if (method.getType() == MethodType.UNARY) response = message;
+            else if (ProtoConverter.completesCall(message)) succeed(message);
             else call.request(1);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (status.isOk() && answer != null) {
+            if (status.isOk() && response != null) {
                 synchronized (Call.this) {
                     running.remove(this);
                 }
-                finish(answer);
+                succeed(response);
             } else {
-                closed(this, status.isOk() ? Status.INTERNAL.withDescription("closed without a response") : status);
+                onAttemptClosed(
+                        this, status.isOk() ? Status.INTERNAL.withDescription("closed without a response") : status);
             }
         }
     }

@@ -4,12 +4,12 @@ package io.actd.client;
  * A condition of a transaction, etcd's {@code Compare}. If all conditions hold, the {@code then} operations run.
  * {@link Keys} has factory methods.
  *
- * @param number the operand, unless {@code of} is VALUE
- * @param value the operand if {@code of} is VALUE
+ * @param number the operand, unless {@code target} is VALUE
+ * @param value the operand if {@code target} is VALUE
  */
-public record Condition(Keys keys, Of of, Is is, long number, Bytes value) {
+public record Condition(Keys keys, Target target, Operator operator, long number, Bytes value) {
     /** The property of a key that is compared. */
-    public enum Of {
+    public enum Target {
         /** The number of writes since the key was created. */
         VERSION,
         /** Revision at which the key was created; 0 if it does not exist. */
@@ -23,7 +23,7 @@ public record Condition(Keys keys, Of of, Is is, long number, Bytes value) {
     }
 
     /** The comparison operator. */
-    public enum Is {
+    public enum Operator {
         /** Equal to the operand. */
         EQUAL,
         /** Greater than the operand. */
@@ -40,9 +40,9 @@ public record Condition(Keys keys, Of of, Is is, long number, Bytes value) {
      * @throws IllegalStateException if the operator is GREATER or LESS
      */
     public Condition not() {
-        return switch (is) {
-            case EQUAL -> new Condition(keys, of, Is.NOT_EQUAL, number, value);
-            case NOT_EQUAL -> new Condition(keys, of, Is.EQUAL, number, value);
+        return switch (operator) {
+            case EQUAL -> new Condition(keys, target, Operator.NOT_EQUAL, number, value);
+            case NOT_EQUAL -> new Condition(keys, target, Operator.EQUAL, number, value);
             case GREATER, LESS -> throw new IllegalStateException("only EQUAL and NOT_EQUAL can be negated");
         };
     }

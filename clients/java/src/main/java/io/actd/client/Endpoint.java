@@ -15,23 +15,23 @@ import java.util.logging.Logger;
 /** The client URL of one member and the gRPC channel to it. */
 final class Endpoint {
     /** gRPC allows no shorter interval; etcd's servers close connections that ping more often than every 5 s. */
-    private static final Duration PING = Duration.ofSeconds(10);
+    private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(10);
 
-    private static final Duration PONG = Duration.ofSeconds(3);
-    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final long RECONNECT_NANOS = Duration.ofMillis(100).toNanos();
 
     /** gRPC logs every failed DNS lookup with a stack trace. Calls and watches report the failure themselves. */
-    private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+    private static final Logger CHANNEL_LOGGER = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {
-        CHANNELS.setLevel(Level.SEVERE);
-        NameResolverRegistry.getDefaultRegistry().register(new HostNames());
+        CHANNEL_LOGGER.setLevel(Level.SEVERE);
+        NameResolverRegistry.getDefaultRegistry().register(new UnderscoreNameResolverProvider());
     }
 
     final String url;
     final ManagedChannel channel;
-    private final AtomicLong reconnected = new AtomicLong(System.nanoTime());
+    private final AtomicLong lastReconnectNanos = new AtomicLong(System.nanoTime());
 
     Endpoint(URI url, Settings settings) {
         boolean secure = url.getScheme() == null
@@ -39,16 +39,16 @@ final class Endpoint {
                 : url.getScheme().equalsIgnoreCase("https");
         this.url = url.getScheme() == null ? (secure ? "https:" : "http:") + url : url.toString();
         var builder = (url.getHost() == null
-                        ? NettyChannelBuilder.forTarget(HostNames.target(url.getAuthority()))
+                        ? NettyChannelBuilder.forTarget(UnderscoreNameResolverProvider.target(url.getAuthority()))
                         : NettyChannelBuilder.forAddress(url.getHost(), url.getPort()))
                 .directExecutor()
                 .disableRetry()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
-                .keepAliveTime(PING.toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(PONG.toMillis(), TimeUnit.MILLISECONDS)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT.toMillis());
+                .keepAliveTime(KEEP_ALIVE_TIME.toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis());
         if (secure) {
-            builder.sslContext(TlsFiles.context(settings.tls()));
+            builder.sslContext(ReloadingSslContext.context(settings.tls()));
         } else {
             builder.usePlaintext();
         }
@@ -56,11 +56,11 @@ final class Endpoint {
     }
 
     /** Reconnects at once. After failures gRPC backs off for up to two minutes, which is too long for a new call. */
-    void wake() {
+    void reconnectIfFailed() {
         if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) return;
         long now = System.nanoTime();
-        long last = reconnected.get();
-        if (now - last > RECONNECT_NANOS && reconnected.compareAndSet(last, now)) channel.resetConnectBackoff();
+        long last = lastReconnectNanos.get();
+        if (now - last > RECONNECT_NANOS && lastReconnectNanos.compareAndSet(last, now)) channel.resetConnectBackoff();
     }
 
     void close() {

@@ -18,7 +18,7 @@ final class Endpoints {
         Collections.shuffle(all);
     }
 
-    boolean isOne() {
+    boolean isSingle() {
         return all.size() == 1;
     }
 
@@ -38,7 +38,7 @@ final class Endpoints {
     }
 
     /** Makes later calls start at the next endpoint, if {@code endpoint} is the current one. */
-    void avoid(Endpoint endpoint) {
+    void failOver(Endpoint endpoint) {
         int now = current.get();
         if (all.get(now) == endpoint) current.compareAndSet(now, (now + 1) % all.size());
     }

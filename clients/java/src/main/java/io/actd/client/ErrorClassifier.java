@@ -6,29 +6,29 @@ import java.util.Set;
 /** Maps etcd's error texts and status codes to the client's next action and to exceptions. */
 final class ErrorClassifier {
     /** How the client reacts to an error. */
-    enum Next {
+    enum Action {
         /** The request was not executed: try another endpoint. */
-        ELSEWHERE,
+        FAIL_OVER,
         /** The request was not executed: log in again. */
         LOGIN,
         /** The store may have executed the request. */
-        UNKNOWN,
+        OUTCOME_UNKNOWN,
         /** The store rejected the request: the caller gets the error. */
-        REFUSED
+        REJECTED
     }
 
     /**
      * Errors raised before anything was proposed. Another member, or the same one a little later, may accept the
      * request.
      */
-    private static final Set<String> NOT_BEGUN = Set.of(
+    private static final Set<String> NOT_PROPOSED_ERRORS = Set.of(
             "etcdserver: no leader",
             "etcdserver: not leader",
             "etcdserver: rpc not supported for learner",
             "etcdserver: too many requests",
             "raft proposal dropped");
 
-    private static final Set<String> WITHOUT_TOKEN = Set.of(
+    private static final Set<String> TOKEN_ERRORS = Set.of(
             "etcdserver: invalid auth token",
             "etcdserver: revision of auth store is old",
             "etcdserver: user name is empty");
@@ -38,21 +38,21 @@ final class ErrorClassifier {
 
     private ErrorClassifier() {}
 
-    static Next next(Status status) {
-        String text = plain(text(status));
-        if (NOT_BEGUN.contains(text)) return Next.ELSEWHERE;
-        if (WITHOUT_TOKEN.contains(text)) return Next.LOGIN;
+    static Action classify(Status status) {
+        String text = stripGoPrefix(text(status));
+        if (NOT_PROPOSED_ERRORS.contains(text)) return Action.FAIL_OVER;
+        if (TOKEN_ERRORS.contains(text)) return Action.LOGIN;
         if (text.equals(RESPONSE_DROPPED))
-            return Next.UNKNOWN; // a plain StoreException would imply that nothing was written
+            return Action.OUTCOME_UNKNOWN; // a plain StoreException would imply that nothing was written
         return switch (status.getCode()) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Next.UNKNOWN;
-            case UNKNOWN -> status.getDescription() == null ? Next.UNKNOWN : Next.REFUSED;
-            default -> Next.REFUSED;
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Action.OUTCOME_UNKNOWN;
+            case UNKNOWN -> status.getDescription() == null ? Action.OUTCOME_UNKNOWN : Action.REJECTED;
+            default -> Action.REJECTED;
         };
     }
 
     /** Extracts the bare error text: etcd formats a watch's cancel reason as a Go gRPC error. */
-    static String plain(String text) {
+    static String stripGoPrefix(String text) {
         int end = text.startsWith("rpc error: ") ? text.indexOf(" desc = ") : -1;
         return end < 0 ? text : text.substring(end + " desc = ".length());
     }
@@ -64,7 +64,7 @@ final class ErrorClassifier {
         return cause == null || cause.getMessage() == null ? text : text + ": " + cause.getMessage();
     }
 
-    static StoreException exception(Status status) {
+    static StoreException toException(Status status) {
         String text = text(status);
         String code = status.getCode().name();
         return switch (status.getCode()) {
@@ -78,7 +78,7 @@ final class ErrorClassifier {
                         : new StoreException(text, code);
             case PERMISSION_DENIED, UNAUTHENTICATED -> new AccessDeniedException(text, code);
             case INVALID_ARGUMENT ->
-                text.contains("authentication failed") || WITHOUT_TOKEN.contains(text)
+                text.contains("authentication failed") || TOKEN_ERRORS.contains(text)
                         ? new AccessDeniedException(text, code)
                         : new StoreException(text, code);
             default -> new StoreException(text, code);

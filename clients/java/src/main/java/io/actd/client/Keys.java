@@ -14,7 +14,7 @@ import java.util.Arrays;
  *     unbounded
  */
 public record Keys(Bytes from, Bytes end) {
-    private static final Bytes OPEN = Bytes.wrap(new byte[1]);
+    private static final Bytes ZERO_BYTE = Bytes.wrap(new byte[1]);
 
     /** A single key, encoded as UTF-8. */
     public static Keys key(String key) {
@@ -33,14 +33,14 @@ public record Keys(Bytes from, Bytes end) {
 
     /** All keys that begin with {@code prefix}. */
     public static Keys prefix(Bytes prefix) {
-        byte[] bytes = prefix.unsafe();
+        byte[] bytes = prefix.unsafeArray();
         for (int last = bytes.length - 1; last >= 0; last--) {
             if (bytes[last] == -1) continue;
             byte[] end = Arrays.copyOf(bytes, last + 1);
             end[last]++;
             return new Keys(prefix, Bytes.wrap(end));
         }
-        return new Keys(prefix.length() == 0 ? OPEN : prefix, OPEN);
+        return new Keys(prefix.length() == 0 ? ZERO_BYTE : prefix, ZERO_BYTE);
     }
 
     /**
@@ -55,22 +55,22 @@ public record Keys(Bytes from, Bytes end) {
 
     /** Every key of the store. */
     public static Keys all() {
-        return new Keys(OPEN, OPEN);
+        return new Keys(ZERO_BYTE, ZERO_BYTE);
     }
 
     /** Whether this is one key, not a range. */
-    public boolean isOne() {
+    public boolean isSingleKey() {
         return end.length() == 0;
     }
 
     /** The part of the range after {@code key}. */
-    Keys behind(Bytes key) {
-        return new Keys(key.plus(OPEN), end);
+    Keys after(Bytes key) {
+        return new Keys(key.concat(ZERO_BYTE), end);
     }
 
     /** The key exists; for a range: at least one key in it does. */
     public Condition exists() {
-        return new Condition(this, Condition.Of.CREATE_REVISION, Condition.Is.GREATER, 0, Bytes.EMPTY);
+        return new Condition(this, Condition.Target.CREATE_REVISION, Condition.Operator.GREATER, 0, Bytes.EMPTY);
     }
 
     /** The key does not exist; for a range: no key in it does. */
@@ -80,27 +80,27 @@ public record Keys(Bytes from, Bytes end) {
 
     /** The key was created at that revision, and not deleted since. */
     public Condition hasCreateRevision(long revision) {
-        return new Condition(this, Condition.Of.CREATE_REVISION, Condition.Is.EQUAL, revision, Bytes.EMPTY);
+        return new Condition(this, Condition.Target.CREATE_REVISION, Condition.Operator.EQUAL, revision, Bytes.EMPTY);
     }
 
     /** The key was last written at that revision; 0 means that it does not exist. */
     public Condition hasModRevision(long revision) {
-        return new Condition(this, Condition.Of.MOD_REVISION, Condition.Is.EQUAL, revision, Bytes.EMPTY);
+        return new Condition(this, Condition.Target.MOD_REVISION, Condition.Operator.EQUAL, revision, Bytes.EMPTY);
     }
 
     /** The key was last written before that revision; for a range: every key in it was. */
     public Condition isOlderThan(long revision) {
-        return new Condition(this, Condition.Of.MOD_REVISION, Condition.Is.LESS, revision, Bytes.EMPTY);
+        return new Condition(this, Condition.Target.MOD_REVISION, Condition.Operator.LESS, revision, Bytes.EMPTY);
     }
 
     /** The key has been written that many times since it was created. */
     public Condition hasVersion(long version) {
-        return new Condition(this, Condition.Of.VERSION, Condition.Is.EQUAL, version, Bytes.EMPTY);
+        return new Condition(this, Condition.Target.VERSION, Condition.Operator.EQUAL, version, Bytes.EMPTY);
     }
 
     /** The key is attached to that lease. */
     public Condition hasLease(long lease) {
-        return new Condition(this, Condition.Of.LEASE, Condition.Is.EQUAL, lease, Bytes.EMPTY);
+        return new Condition(this, Condition.Target.LEASE, Condition.Operator.EQUAL, lease, Bytes.EMPTY);
     }
 
     /** The key has that value. */
@@ -110,6 +110,6 @@ public record Keys(Bytes from, Bytes end) {
 
     /** The key has that value. */
     public Condition hasValue(Bytes value) {
-        return new Condition(this, Condition.Of.VALUE, Condition.Is.EQUAL, 0, value);
+        return new Condition(this, Condition.Target.VALUE, Condition.Operator.EQUAL, 0, value);
     }
 }

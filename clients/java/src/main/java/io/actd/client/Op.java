@@ -89,7 +89,7 @@ public sealed interface Op {
      */
     record Put(Bytes key, Bytes value, long lease, boolean previous) implements Op {
         /** Attaches the key to the session's lease, so that it is deleted when the lease expires or is revoked. */
-        public Put during(Session session) {
+        public Put withSession(Session session) {
             return new Put(key, value, session.lease(), previous);
         }
 

@@ -28,19 +28,19 @@ final class ProtoConverter {
     }
 
     /** Whether this message completes a call that is made over a stream. */
-    static boolean isAnswer(Object message) {
+    static boolean completesCall(Object message) {
         return !(message instanceof WatchResponse watch) || watch.getCanceled();
     }
 
     static ByteString bytes(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.unsafe());
+        return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
     }
 
     private static Bytes bytes(ByteString bytes) {
         return Bytes.wrap(bytes.toByteArray());
     }
 
-    static KeyValue item(io.actd.protocol.mvcc.KeyValue kv) {
+    static KeyValue keyValue(io.actd.protocol.mvcc.KeyValue kv) {
         return new KeyValue(
                 bytes(kv.getKey()),
                 bytes(kv.getValue()),
@@ -52,9 +52,9 @@ final class ProtoConverter {
 
     static Change change(Event event) {
         return new Change(
-                item(event.getKv()),
+                keyValue(event.getKv()),
                 event.getType() == Event.EventType.DELETE,
-                event.hasPrevKv() ? item(event.getPrevKv()) : null);
+                event.hasPrevKv() ? keyValue(event.getPrevKv()) : null);
     }
 
     static RangeRequest range(Op.Get get) {
@@ -116,14 +116,14 @@ final class ProtoConverter {
                 .setKey(bytes(condition.keys().from()))
                 .setRangeEnd(bytes(condition.keys().end()))
                 .setResult(
-                        switch (condition.is()) {
+                        switch (condition.operator()) {
                             case EQUAL -> Compare.CompareResult.EQUAL;
                             case GREATER -> Compare.CompareResult.GREATER;
                             case LESS -> Compare.CompareResult.LESS;
                             case NOT_EQUAL -> Compare.CompareResult.NOT_EQUAL;
                         });
         long number = condition.number();
-        switch (condition.of()) {
+        switch (condition.target()) {
             case VERSION -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number);
             case CREATE_REVISION ->
                 compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number);
@@ -134,37 +134,39 @@ final class ProtoConverter {
         return compare.build();
     }
 
-    static Result.Got got(RangeResponse answer) {
-        var items = answer.getKvsList().stream().map(ProtoConverter::item).toList();
-        return new Result.Got(items, answer.getCount(), answer.getHeader().getRevision());
+    static Result.GetResult getResult(RangeResponse response) {
+        var keyValues =
+                response.getKvsList().stream().map(ProtoConverter::keyValue).toList();
+        return new Result.GetResult(
+                keyValues, response.getCount(), response.getHeader().getRevision());
     }
 
-    static Result.Written written(PutResponse answer) {
-        return new Result.Written(
-                answer.hasPrevKv() ? item(answer.getPrevKv()) : null,
-                answer.getHeader().getRevision());
+    static Result.PutResult putResult(PutResponse response) {
+        return new Result.PutResult(
+                response.hasPrevKv() ? keyValue(response.getPrevKv()) : null,
+                response.getHeader().getRevision());
     }
 
-    static Result.Deleted deleted(DeleteRangeResponse answer) {
+    static Result.DeleteResult deleteResult(DeleteRangeResponse response) {
         var previous =
-                answer.getPrevKvsList().stream().map(ProtoConverter::item).toList();
-        return new Result.Deleted(
-                answer.getDeleted(), previous, answer.getHeader().getRevision());
+                response.getPrevKvsList().stream().map(ProtoConverter::keyValue).toList();
+        return new Result.DeleteResult(
+                response.getDeleted(), previous, response.getHeader().getRevision());
     }
 
-    static Result.Committed committed(TxnResponse answer) {
+    static Result.TxnResult txnResult(TxnResponse response) {
         var results =
-                answer.getResponsesList().stream().map(ProtoConverter::result).toList();
-        return new Result.Committed(
-                answer.getSucceeded(), results, answer.getHeader().getRevision());
+                response.getResponsesList().stream().map(ProtoConverter::result).toList();
+        return new Result.TxnResult(
+                response.getSucceeded(), results, response.getHeader().getRevision());
     }
 
-    private static Result result(ResponseOp answer) {
-        return switch (answer.getResponseCase()) {
-            case RESPONSE_RANGE -> got(answer.getResponseRange());
-            case RESPONSE_PUT -> written(answer.getResponsePut());
-            case RESPONSE_DELETE_RANGE -> deleted(answer.getResponseDeleteRange());
-            case RESPONSE_TXN -> committed(answer.getResponseTxn());
+    private static Result result(ResponseOp response) {
+        return switch (response.getResponseCase()) {
+            case RESPONSE_RANGE -> getResult(response.getResponseRange());
+            case RESPONSE_PUT -> putResult(response.getResponsePut());
+            case RESPONSE_DELETE_RANGE -> deleteResult(response.getResponseDeleteRange());
+            case RESPONSE_TXN -> txnResult(response.getResponseTxn());
             case RESPONSE_NOT_SET -> throw new IllegalStateException("empty response in a transaction");
         };
     }

@@ -12,18 +12,18 @@ public sealed interface Result {
     /**
      * The result of a read.
      *
-     * @param items the key-values found, in the requested order
+     * @param keyValues the key-values found, in the requested order
      * @param count the number of matching keys, including those beyond the limit
      */
-    record Got(List<KeyValue> items, long count, long revision) implements Result {
+    record GetResult(List<KeyValue> keyValues, long count, long revision) implements Result {
         /** The first key-value; empty if none was found. */
         public Optional<KeyValue> first() {
-            return items.isEmpty() ? Optional.empty() : Optional.of(items.getFirst());
+            return keyValues.isEmpty() ? Optional.empty() : Optional.of(keyValues.getFirst());
         }
 
         /** Whether more keys match than were returned. */
-        public boolean isPartial() {
-            return count > items.size();
+        public boolean hasMore() {
+            return count > keyValues.size();
         }
     }
 
@@ -32,7 +32,7 @@ public sealed interface Result {
      *
      * @param previous the key-value before the write; null if the key was new or the request did not ask for it
      */
-    record Written(@Nullable KeyValue previous, long revision) implements Result {}
+    record PutResult(@Nullable KeyValue previous, long revision) implements Result {}
 
     /**
      * The result of a delete.
@@ -40,7 +40,7 @@ public sealed interface Result {
      * @param count the number of deleted keys
      * @param previous the deleted key-values, if the request asked for them
      */
-    record Deleted(long count, List<KeyValue> previous, long revision) implements Result {}
+    record DeleteResult(long count, List<KeyValue> previous, long revision) implements Result {}
 
     /**
      * The result of a transaction.
@@ -48,14 +48,14 @@ public sealed interface Result {
      * @param succeeded whether its conditions held
      * @param results one result for each operation that ran
      */
-    record Committed(boolean succeeded, List<Result> results, long revision) implements Result {
+    record TxnResult(boolean succeeded, List<Result> results, long revision) implements Result {
         /**
          * The result of the read at that zero-based position.
          *
          * @throws IllegalArgumentException if that operation was not a read
          */
-        public Got got(int position) {
-            if (results.get(position) instanceof Got got) return got;
+        public GetResult getResult(int position) {
+            if (results.get(position) instanceof GetResult getResult) return getResult;
             throw new IllegalArgumentException("operation " + position + " is not a get");
         }
     }

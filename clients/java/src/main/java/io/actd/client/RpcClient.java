@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.Call.Effect;
+import io.actd.client.Call.Idempotency;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The KV and Lease RPCs as futures, which complete on a network thread. */
 final class RpcClient {
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
 
     private final ActiveCalls calls;
     /** The sessions that are not lost. Closing the client marks them as lost, which notifies their listeners. */
@@ -31,23 +31,25 @@ final class RpcClient {
         this.calls = calls;
     }
 
-    CompletableFuture<Result.Got> get(Op.Get get) {
-        var call = calls.call(KVGrpc.getRangeMethod(), ProtoConverter.range(get), ProtoConverter::got, Effect.READ);
+    CompletableFuture<Result.GetResult> get(Op.Get get) {
+        var call = calls.call(
+                KVGrpc.getRangeMethod(), ProtoConverter.range(get), ProtoConverter::getResult, Idempotency.READ_ONLY);
         if (get.revision() == 0) return call;
-        var answer = new CompletableFuture<Result.Got>();
-        call.whenComplete((got, failure) -> {
-            if (failure == null) answer.complete(got);
-            else if (failure instanceof CompactedException compacted) tellOldest(get, compacted, answer);
-            else answer.completeExceptionally(failure);
+        var response = new CompletableFuture<Result.GetResult>();
+        call.whenComplete((result, failure) -> {
+            if (failure == null) response.complete(result);
+            else if (failure instanceof CompactedException compacted) failWithCompactRevision(get, compacted, response);
+            else response.completeExceptionally(failure);
         });
-        return answer;
+        return response;
     }
 
     /**
      * The error of a read does not contain the compact revision. A watch from the same revision reports it, so this
      * opens one.
      */
-    private void tellOldest(Op.Get get, CompactedException compacted, CompletableFuture<Result.Got> answer) {
+    private void failWithCompactRevision(
+            Op.Get get, CompactedException compacted, CompletableFuture<Result.GetResult> response) {
         var watch = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(ProtoConverter.bytes(get.keys().from()))
@@ -57,80 +59,93 @@ final class RpcClient {
                         WatchGrpc.getWatchMethod(),
                         watch,
                         WatchResponse::getCompactRevision,
-                        Effect.READ,
-                        calls.settings().patience())
-                .whenComplete((oldest, failure) -> answer.completeExceptionally(new CompactedException(
+                        Idempotency.READ_ONLY,
+                        calls.settings().hedgeDelay())
+                .whenComplete((oldest, failure) -> response.completeExceptionally(new CompactedException(
                         String.valueOf(compacted.getMessage()), compacted.status(), failure == null ? oldest : 0)));
     }
 
     /** Reads the whole range at one revision, in pages. */
-    CompletableFuture<Result.Got> copy(Keys keys) {
-        return get(Op.get(keys).limit(PAGE)).thenCompose(page -> copy(keys, page, new ArrayList<>(page.items())));
+    CompletableFuture<Result.GetResult> getAll(Keys keys) {
+        return get(Op.get(keys).limit(PAGE_SIZE))
+                .thenCompose(page -> getAll(keys, page, new ArrayList<>(page.keyValues())));
     }
 
-    private CompletableFuture<Result.Got> copy(Keys keys, Result.Got page, List<KeyValue> items) {
-        if (!page.isPartial())
-            return CompletableFuture.completedFuture(new Result.Got(List.copyOf(items), items.size(), page.revision()));
-        var rest = keys.behind(items.getLast().key());
-        return get(Op.get(rest).limit(PAGE).at(page.revision())).thenCompose(more -> {
-            items.addAll(more.items());
-            var next = new Result.Got(more.items(), more.count(), page.revision());
-            return copy(keys, next, items);
+    private CompletableFuture<Result.GetResult> getAll(Keys keys, Result.GetResult page, List<KeyValue> keyValues) {
+        if (!page.hasMore())
+            return CompletableFuture.completedFuture(
+                    new Result.GetResult(List.copyOf(keyValues), keyValues.size(), page.revision()));
+        var rest = keys.after(keyValues.getLast().key());
+        return get(Op.get(rest).limit(PAGE_SIZE).at(page.revision())).thenCompose(more -> {
+            keyValues.addAll(more.keyValues());
+            var next = new Result.GetResult(more.keyValues(), more.count(), page.revision());
+            return getAll(keys, next, keyValues);
         });
     }
 
-    CompletableFuture<Result.Written> put(Op.Put put) {
-        return calls.call(KVGrpc.getPutMethod(), ProtoConverter.put(put), ProtoConverter::written, Effect.ONCE);
-    }
-
-    CompletableFuture<Result.Deleted> delete(Op.Delete delete) {
+    CompletableFuture<Result.PutResult> put(Op.Put put) {
         return calls.call(
-                KVGrpc.getDeleteRangeMethod(), ProtoConverter.delete(delete), ProtoConverter::deleted, Effect.ONCE);
+                KVGrpc.getPutMethod(), ProtoConverter.put(put), ProtoConverter::putResult, Idempotency.AT_MOST_ONCE);
     }
 
-    CompletableFuture<Result.Committed> commit(Op.Txn txn, boolean repeatable, Duration timeout) {
-        var effect = onlyReads(txn) ? Effect.READ : repeatable ? Effect.REPEATABLE : Effect.ONCE;
-        return calls.call(KVGrpc.getTxnMethod(), ProtoConverter.txn(txn), ProtoConverter::committed, effect, timeout);
+    CompletableFuture<Result.DeleteResult> delete(Op.Delete delete) {
+        return calls.call(
+                KVGrpc.getDeleteRangeMethod(),
+                ProtoConverter.delete(delete),
+                ProtoConverter::deleteResult,
+                Idempotency.AT_MOST_ONCE);
     }
 
-    private static boolean onlyReads(Op op) {
+    CompletableFuture<Result.TxnResult> commit(Op.Txn txn, boolean idempotent, Duration timeout) {
+        var idempotency = isReadOnly(txn)
+                ? Idempotency.READ_ONLY
+                : idempotent ? Idempotency.IDEMPOTENT : Idempotency.AT_MOST_ONCE;
+        return calls.call(
+                KVGrpc.getTxnMethod(), ProtoConverter.txn(txn), ProtoConverter::txnResult, idempotency, timeout);
+    }
+
+    private static boolean isReadOnly(Op op) {
         return switch (op) {
             case Op.Get get -> true;
             case Op.Put put -> false;
             case Op.Delete delete -> false;
             case Op.Txn txn ->
-                txn.then().stream().allMatch(RpcClient::onlyReads)
-                        && txn.otherwise().stream().allMatch(RpcClient::onlyReads);
+                txn.then().stream().allMatch(RpcClient::isReadOnly)
+                        && txn.otherwise().stream().allMatch(RpcClient::isReadOnly);
         };
     }
 
     CompletableFuture<Void> compact(long revision) {
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
-        return calls.call(KVGrpc.getCompactMethod(), request, done -> null, Effect.ONCE);
+        return calls.call(KVGrpc.getCompactMethod(), request, done -> null, Idempotency.AT_MOST_ONCE);
     }
 
     /** Grants a lease; its TTL may be longer than requested. If the response is lost, the lease expires unused. */
-    CompletableFuture<LeaseLife> grant(long seconds) {
-        var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+    CompletableFuture<GrantedLease> grant(long ttlSeconds) {
+        var request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         return calls.call(
                 LeaseGrpc.getLeaseGrantMethod(),
                 request,
-                answer -> new LeaseLife(answer.getID(), answer.getTTL()),
-                Effect.REPEATABLE);
+                response -> new GrantedLease(response.getID(), response.getTTL()),
+                Idempotency.IDEMPOTENT);
     }
 
     /** Renews a lease and returns its TTL in seconds; 0 if it no longer exists. */
     CompletableFuture<Long> keepAlive(long lease, Duration timeout) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         return calls.call(
-                LeaseGrpc.getLeaseKeepAliveMethod(), request, LeaseKeepAliveResponse::getTTL, Effect.READ, timeout);
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                request,
+                LeaseKeepAliveResponse::getTTL,
+                Idempotency.READ_ONLY,
+                timeout);
     }
 
     CompletableFuture<Void> revoke(long lease) {
         var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
-        return calls.call(LeaseGrpc.getLeaseRevokeMethod(), request, done -> null, Effect.REPEATABLE);
+        return calls.call(LeaseGrpc.getLeaseRevokeMethod(), request, done -> null, Idempotency.IDEMPOTENT);
     }
 
     /** A granted lease and its TTL in seconds. */
-    record LeaseLife(long id, long seconds) {}
+    record GrantedLease(long id, long ttlSeconds) {}
 }

@@ -13,7 +13,7 @@ final class SerialExecutor {
 
     private final Executor executor;
     private final Runnable onEmpty;
-    private final Queue<Task> waiting = new ArrayDeque<>();
+    private final Queue<Task> queue = new ArrayDeque<>();
     private boolean running;
     private long bytes;
 
@@ -26,24 +26,24 @@ final class SerialExecutor {
     }
 
     /** Queues a callback and returns the total size in bytes of all queued callbacks, including this one. */
-    long add(long weight, Runnable work) {
-        long held;
+    long add(long sizeBytes, Runnable work) {
+        long queuedBytes;
         synchronized (this) {
-            waiting.add(new Task(work, weight));
-            bytes += weight;
-            held = bytes;
-            if (running) return held;
+            queue.add(new Task(work, sizeBytes));
+            bytes += sizeBytes;
+            queuedBytes = bytes;
+            if (running) return queuedBytes;
             running = true;
         }
         executor.execute(this::run);
-        return held;
+        return queuedBytes;
     }
 
     private void run() {
         while (true) {
             Task task;
             synchronized (this) {
-                task = waiting.poll();
+                task = queue.poll();
                 if (task == null) {
                     running = false;
                     break;

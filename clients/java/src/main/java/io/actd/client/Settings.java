@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * @param endpoints the members' client URLs, {@code http} or {@code https}; {@code //HOST:PORT} means {@code https}
  *     with {@code tls}, else {@code http}
  * @param timeout the time limit of each call, including its retries
- * @param patience after this time without a response, an idempotent request is also sent to another endpoint
+ * @param hedgeDelay after this time without a response, an idempotent request is also sent to another endpoint
  * @param login the credentials; null for none
  * @param tls the trusted CAs and the client certificate; null for the JDK's CAs and no certificate
  */
 public record Settings(
         List<URI> endpoints,
         Duration timeout,
-        Duration patience,
+        Duration hedgeDelay,
         @Nullable Login login,
         @Nullable Tls tls) {
-    private static final int LAST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     /** Name and password of a user. */
     public record Login(String user, String password) {
@@ -43,7 +43,7 @@ public record Settings(
     public Settings {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) throw new IllegalArgumentException("no endpoint given, e.g. http://127.0.0.1:2379");
-        if (!timeout.isPositive() || !patience.isPositive())
+        if (!timeout.isPositive() || !hedgeDelay.isPositive())
             throw new IllegalArgumentException("timeout and hedge delay must be positive");
         if (new Tls(null, null, null).equals(tls)) tls = null;
         if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme())))
@@ -74,7 +74,7 @@ public record Settings(
             var checked = URI.create(url.toString().replace('_', 'x'));
             boolean known = url.getScheme() == null
                     || List.of("http", "https").contains(url.getScheme().toLowerCase(Locale.ROOT));
-            if (known && checked.getHost() != null && checked.getPort() > 0 && checked.getPort() <= LAST_PORT)
+            if (known && checked.getHost() != null && checked.getPort() > 0 && checked.getPort() <= MAX_PORT)
                 return url;
         } catch (IllegalArgumentException e) {
             // reported below
@@ -84,17 +84,17 @@ public record Settings(
 
     /** Returns a copy with another timeout for each call. */
     public Settings withTimeout(Duration timeout) {
-        return new Settings(endpoints, timeout, patience, login, tls);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls);
     }
 
     /** Returns a copy with another delay after which an idempotent request is also sent to a second endpoint. */
-    public Settings withPatience(Duration patience) {
-        return new Settings(endpoints, timeout, patience, login, tls);
+    public Settings withHedgeDelay(Duration hedgeDelay) {
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls);
     }
 
     /** Returns a copy that authenticates as this user. */
     public Settings withLogin(String user, String password) {
-        return new Settings(endpoints, timeout, patience, new Login(user, password), tls);
+        return new Settings(endpoints, timeout, hedgeDelay, new Login(user, password), tls);
     }
 
     /**
@@ -103,6 +103,6 @@ public record Settings(
      * @throws IllegalArgumentException if all endpoints begin with {@code http://}, which is never encrypted
      */
     public Settings withTls(Tls tls) {
-        return new Settings(endpoints, timeout, patience, login, tls);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls);
     }
 }

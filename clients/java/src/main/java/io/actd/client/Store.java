@@ -32,7 +32,7 @@ public final class Store implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final Executor executor = Thread.ofVirtual().name("actd-client-", 0)::start;
     private final ActiveCalls calls;
-    private final RpcClient requests;
+    private final RpcClient rpc;
     private final WatchMultiplexer watches;
     private final AsyncStore async;
     private volatile boolean closed;
@@ -45,9 +45,9 @@ public final class Store implements AutoCloseable {
         scheduled.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.timer = scheduled;
         this.calls = new ActiveCalls(settings, endpoints, timer);
-        this.requests = new RpcClient(calls);
-        this.watches = new WatchMultiplexer(calls, requests, timer, executor);
-        this.async = new AsyncStore(settings, requests, watches, timer, executor);
+        this.rpc = new RpcClient(calls);
+        this.watches = new WatchMultiplexer(calls, rpc, timer, executor);
+        this.async = new AsyncStore(settings, rpc, watches, timer, executor);
     }
 
     /**
@@ -73,7 +73,7 @@ public final class Store implements AutoCloseable {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private static StoreException thrown(Throwable failure) {
+    private static StoreException toStoreException(Throwable failure) {
         var cause = unwrap(failure);
         if (!(cause instanceof StoreException known)) {
             return (StoreException) new StoreException(String.valueOf(cause), "INTERNAL").initCause(cause);
@@ -87,7 +87,7 @@ public final class Store implements AutoCloseable {
         try {
             return call.get();
         } catch (ExecutionException e) {
-            throw thrown(e.getCause() == null ? e : e.getCause());
+            throw toStoreException(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             throw interrupted(call);
         }
@@ -96,7 +96,8 @@ public final class Store implements AutoCloseable {
     private static StoreException interrupted(Future<?> call) {
         call.cancel(true);
         Thread.currentThread().interrupt();
-        return new StoreException("interrupted while waiting for the store; a write may have been applied", "CANCELLED");
+        return new StoreException(
+                "interrupted while waiting for the store; a write may have been applied", "CANCELLED");
     }
 
     /** The same calls without blocking. */
@@ -124,13 +125,13 @@ public final class Store implements AutoCloseable {
      *
      * @throws CompactedException if the requested revision has been compacted
      */
-    public Result.Got get(Op.Get get) {
-        return await(requests.get(get));
+    public Result.GetResult get(Op.Get get) {
+        return await(rpc.get(get));
     }
 
     /** Reads a whole range at one revision, in pages, so that no response is too large. */
-    public Result.Got copy(Keys keys) {
-        return await(requests.copy(keys));
+    public Result.GetResult getAll(Keys keys) {
+        return await(rpc.getAll(keys));
     }
 
     /** Writes a value and returns the revision of the write. */
@@ -139,8 +140,8 @@ public final class Store implements AutoCloseable {
     }
 
     /** Writes a value. */
-    public Result.Written put(Op.Put put) {
-        return await(requests.put(put));
+    public Result.PutResult put(Op.Put put) {
+        return await(rpc.put(put));
     }
 
     /** Deletes a key and returns whether it existed. */
@@ -149,8 +150,8 @@ public final class Store implements AutoCloseable {
     }
 
     /** Deletes a key or a range. */
-    public Result.Deleted delete(Op.Delete delete) {
-        return await(requests.delete(delete));
+    public Result.DeleteResult delete(Op.Delete delete) {
+        return await(rpc.delete(delete));
     }
 
     /**
@@ -163,31 +164,31 @@ public final class Store implements AutoCloseable {
      *         .commit().succeeded();
      * }</pre>
      */
-    public Transaction<Result.Committed> when(Condition... conditions) {
+    public Transaction<Result.TxnResult> when(Condition... conditions) {
         return Transaction.when(
                 List.of(conditions),
                 settings.timeout(),
-                (txn, repeatable, timeout) -> await(requests.commit(txn, repeatable, timeout)));
+                (txn, idempotent, timeout) -> await(rpc.commit(txn, idempotent, timeout)));
     }
 
     /** Compacts the store: revisions before {@code revision} can no longer be read. */
     public void compact(long revision) {
-        await(requests.compact(revision));
+        await(rpc.compact(revision));
     }
 
     /** Opens a session with a TTL of ten seconds. */
     public Session session() {
-        return session(Session.DEFAULT_LIFE);
+        return session(Session.DEFAULT_TTL);
     }
 
     /**
      * Opens a session: a lease that this client keeps alive. If the process dies or is disconnected, the lease expires
      * after its TTL.
      *
-     * @param life the TTL, in whole seconds; the store may grant more
+     * @param ttl the TTL, in whole seconds; the store may grant more
      */
-    public Session session(Duration life) {
-        return await(Session.open(requests, timer, executor, life));
+    public Session session(Duration ttl) {
+        return await(Session.open(rpc, timer, executor, ttl));
     }
 
     /** Watches one key from now on. */
@@ -206,16 +207,16 @@ public final class Store implements AutoCloseable {
      * @param from the first revision whose changes the listener receives; 0 for "from now on"
      */
     public Watch watch(Keys keys, long from, WatchListener listener) {
-        return begin(watches.open(keys, from, false, listener));
+        return awaitCreated(watches.open(keys, from, false, listener));
     }
 
     /** Like {@link #watch(Keys, long, WatchListener)}, but each change also contains the previous key-value. */
     public Watch watchWithPrevious(Keys keys, long from, WatchListener listener) {
-        return begin(watches.open(keys, from, true, listener));
+        return awaitCreated(watches.open(keys, from, true, listener));
     }
 
-    private Watch begin(WatchState watcher) {
-        return await(watcher.begunWithin(settings.timeout()));
+    private Watch awaitCreated(WatchState watcher) {
+        return await(watcher.createdWithin(settings.timeout()));
     }
 
     /** Whether {@link #close} was called: no call will succeed any more. */
@@ -227,7 +228,7 @@ public final class Store implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        requests.sessions.forEach(Session::abandon);
+        rpc.sessions.forEach(Session::abandon);
         watches.close();
         calls.close();
         timer.shutdownNow();

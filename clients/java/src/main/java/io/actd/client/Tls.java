@@ -22,8 +22,8 @@ public record Tls(
     }
 
     /** Trusts only server certificates signed by the CAs in this file. */
-    public static Tls trusting(Path authorities) {
-        return new Tls(authorities, null, null);
+    public static Tls trusting(Path caFile) {
+        return new Tls(caFile, null, null);
     }
 
     /** Presents this client certificate to servers. */

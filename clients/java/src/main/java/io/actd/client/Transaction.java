@@ -12,17 +12,17 @@ import java.util.List;
 public final class Transaction<R> {
     /** Sends the transaction. */
     interface Commit<R> {
-        R commit(Op.Txn txn, boolean repeatable, Duration timeout);
+        R commit(Op.Txn txn, boolean idempotent, Duration timeout);
     }
 
     private final Op.Txn txn;
-    private final boolean repeatable;
+    private final boolean idempotent;
     private final Duration timeout;
     private final Commit<R> commit;
 
-    Transaction(Op.Txn txn, boolean repeatable, Duration timeout, Commit<R> commit) {
+    Transaction(Op.Txn txn, boolean idempotent, Duration timeout, Commit<R> commit) {
         this.txn = txn;
-        this.repeatable = repeatable;
+        this.idempotent = idempotent;
         this.timeout = timeout;
         this.commit = commit;
     }
@@ -38,7 +38,7 @@ public final class Transaction<R> {
     }
 
     private Transaction<R> with(List<Condition> conditions, List<Op> then, List<Op> otherwise) {
-        return new Transaction<>(new Op.Txn(conditions, then, otherwise), repeatable, timeout, commit);
+        return new Transaction<>(new Op.Txn(conditions, then, otherwise), idempotent, timeout, commit);
     }
 
     /** Adds conditions, which must all hold as well. */
@@ -61,17 +61,17 @@ public final class Transaction<R> {
      * of failing with {@link OutcomeUnknownException}. On the retry, the conditions may fail because the first attempt
      * was applied.
      */
-    public Transaction<R> repeatable() {
+    public Transaction<R> idempotent() {
         return new Transaction<>(txn, true, timeout, commit);
     }
 
     /** Overrides the client's timeout for this transaction. */
-    public Transaction<R> within(Duration timeout) {
-        return new Transaction<>(txn, repeatable, timeout, commit);
+    public Transaction<R> withTimeout(Duration timeout) {
+        return new Transaction<>(txn, idempotent, timeout, commit);
     }
 
     /** Sends the transaction. */
     public R commit() {
-        return commit.commit(txn, repeatable, timeout);
+        return commit.commit(txn, idempotent, timeout);
     }
 }

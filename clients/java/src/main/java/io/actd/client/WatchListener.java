@@ -10,30 +10,30 @@ import java.util.List;
 @FunctionalInterface
 public interface WatchListener {
     /** Called when a key was written or deleted. */
-    void changed(Change change);
+    void onChange(Change change);
 
     /** Called with all changes of one or more revisions. The changes of a transaction are never split. */
-    default void changed(List<Change> changes) {
-        changes.forEach(this::changed);
+    default void onChange(List<Change> changes) {
+        changes.forEach(this::onChange);
     }
 
     /**
      * Called when missed changes have been compacted, or when the store has lost changes because it was restored from a
-     * backup. {@code copy} contains all watched keys that exist now; later changes follow it. By default each of these
+     * backup. {@code snapshot} contains all watched keys that exist now; later changes follow it. By default each of these
      * keys is reported as a change, and missed deletions are not reported.
      */
-    default void refreshed(Result.Got copy) {
-        copy.items().forEach(item -> changed(new Change(item, false, null)));
+    default void onResync(Result.GetResult snapshot) {
+        snapshot.keyValues().forEach(keyValue -> onChange(new Change(keyValue, false, null)));
     }
 
     /** Called when the connection is lost. The watch resumes by itself and misses no change. */
-    default void interrupted(String reason) {}
+    default void onDisconnected(String reason) {}
 
     /** Called when the watch has resumed. */
-    default void resumed() {}
+    default void onReconnected() {}
 
     /** Called when the watch has failed permanently, for example because the user may not read these keys. */
-    default void failed(StoreException cause) {
+    default void onError(StoreException cause) {
         System.getLogger("io.actd.client").log(Level.ERROR, "watch failed", cause);
     }
 }

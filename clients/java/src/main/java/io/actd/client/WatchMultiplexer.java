@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.ErrorClassifier.Next;
+import io.actd.client.ErrorClassifier.Action;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * listeners run without the lock.
  */
 final class WatchMultiplexer {
-    private static final long FIRST_PAUSE_MILLIS = 20;
-    private static final int LONGEST_PAUSE = 6;
+    private static final long INITIAL_BACKOFF_MILLIS = 20;
+    private static final int MAX_BACKOFF_SHIFT = 6;
 
     private final ActiveCalls calls;
-    private final RpcClient requests;
+    private final RpcClient rpc;
     private final ScheduledExecutorService timer;
     private final Executor executor;
 
@@ -44,7 +44,7 @@ final class WatchMultiplexer {
      * IDs of the watches whose create request has no response yet. Responses arrive in this order; a rejection carries
      * no ID.
      */
-    private final Queue<Long> asked = new ArrayDeque<>();
+    private final Queue<Long> pendingCreates = new ArrayDeque<>();
 
     private @Nullable Stream stream;
     /** Whether a new stream is about to be opened, after a login or a backoff. */
@@ -54,21 +54,21 @@ final class WatchMultiplexer {
     private int failures;
     private boolean closed;
 
-    WatchMultiplexer(ActiveCalls calls, RpcClient requests, ScheduledExecutorService timer, Executor executor) {
+    WatchMultiplexer(ActiveCalls calls, RpcClient rpc, ScheduledExecutorService timer, Executor executor) {
         this.calls = calls;
-        this.requests = requests;
+        this.rpc = rpc;
         this.timer = timer;
         this.executor = executor;
     }
 
-    synchronized WatchState open(Keys keys, long from, boolean before, WatchListener listener) {
-        var watcher = new WatchState(this, keys, from, before, listener, executor);
+    synchronized WatchState open(Keys keys, long from, boolean withPrevious, WatchListener listener) {
+        var watcher = new WatchState(this, keys, from, withPrevious, listener, executor);
         if (closed) {
-            watcher.begun.completeExceptionally(ActiveCalls.closedException());
+            watcher.created.completeExceptionally(ActiveCalls.closedException());
             return watcher;
         }
         all.add(watcher);
-        if (from == 0) beginNow(watcher);
+        if (from == 0) createAtCurrentRevision(watcher);
         else create(watcher);
         return watcher;
     }
@@ -77,18 +77,18 @@ final class WatchMultiplexer {
      * Reads the current revision first, because a watch without a start revision does not report where it starts (spec
      * W-6).
      */
-    private void beginNow(WatchState watcher) {
-        watcher.away = true;
-        requests.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((got, failure) -> {
+    private void createAtCurrentRevision(WatchState watcher) {
+        watcher.paused = true;
+        rpc.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((result, failure) -> {
             synchronized (this) {
                 if (watcher.closed) return;
                 if (failure != null) {
                     all.remove(watcher);
-                    watcher.begun.completeExceptionally(failure);
+                    watcher.created.completeExceptionally(failure);
                     return;
                 }
-                watcher.next = got.revision() + 1;
-                watcher.reached = got.revision();
+                watcher.nextRevision = result.revision() + 1;
+                watcher.highestSeenRevision = result.revision();
                 create(watcher);
             }
         });
@@ -96,19 +96,19 @@ final class WatchMultiplexer {
 
     /** Creates the watch on the current stream. If there is none, opens one, which then creates all waiting watches. */
     private void create(WatchState watcher) {
-        watcher.away = false;
+        watcher.paused = false;
         if (stream == null) {
             openStream();
             return;
         }
         watcher.id = ++lastId;
-        asked.add(watcher.id);
+        pendingCreates.add(watcher.id);
         onStream.put(watcher.id, watcher);
         var create = WatchCreateRequest.newBuilder()
                 .setKey(ProtoConverter.bytes(watcher.keys.from()))
                 .setRangeEnd(ProtoConverter.bytes(watcher.keys.end()))
-                .setStartRevision(watcher.next)
-                .setPrevKv(watcher.before)
+                .setStartRevision(watcher.nextRevision)
+                .setPrevKv(watcher.withPrevious)
                 .setWatchId(watcher.id)
                 .setProgressNotify(true)
                 .setFragment(true);
@@ -118,10 +118,10 @@ final class WatchMultiplexer {
     private void openStream() {
         if (opening || closed) return;
         opening = true;
-        calls.tokens().current().whenComplete((token, failure) -> opened(token, failure));
+        calls.authToken().current().whenComplete((token, failure) -> onLogin(token, failure));
     }
 
-    private synchronized void opened(@Nullable String token, @Nullable Throwable failure) {
+    private synchronized void onLogin(@Nullable String token, @Nullable Throwable failure) {
         if (closed) return;
         if (token == null) {
             opening = false;
@@ -135,21 +135,21 @@ final class WatchMultiplexer {
         stream.start();
         for (var watcher : List.copyOf(all)) {
             if (stream == null) return; // the stream has failed already
-            if (watcher.id == 0 && !watcher.away) create(watcher);
+            if (watcher.id == 0 && !watcher.paused) create(watcher);
         }
     }
 
     private void failAll(StoreException cause) {
-        for (var watcher : all) watcher.failed(cause);
+        for (var watcher : all) watcher.fail(cause);
         all.clear();
     }
 
     private void openLater(String reason) {
-        for (var watcher : all) watcher.interrupted(reason);
+        for (var watcher : all) watcher.disconnected(reason);
         if (all.isEmpty() || closed) return;
         opening = true;
-        long pause = FIRST_PAUSE_MILLIS << Math.min(failures++, LONGEST_PAUSE);
-        timer.schedule(this::reopen, pause, TimeUnit.MILLISECONDS);
+        long backoffMillis = INITIAL_BACKOFF_MILLIS << Math.min(failures++, MAX_BACKOFF_SHIFT);
+        timer.schedule(this::reopen, backoffMillis, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void reopen() {
@@ -157,87 +157,88 @@ final class WatchMultiplexer {
         if (!all.isEmpty()) openStream();
     }
 
-    private synchronized void received(Stream from, WatchResponse message) {
+    private synchronized void onResponse(Stream from, WatchResponse message) {
         if (from != stream) return;
-        Long id = message.getCreated() ? asked.remove() : Long.valueOf(message.getWatchId());
+        Long id = message.getCreated() ? pendingCreates.remove() : Long.valueOf(message.getWatchId());
         var watcher = onStream.get(id);
         if (watcher == null) return;
         long revision = message.getHeader().getRevision();
         if (message.getCanceled()) {
             onStream.remove(watcher.id);
-            watcher.leftStream();
-            canceled(watcher, message);
+            watcher.onRemovedFromStream();
+            onCanceled(watcher, message);
         } else if (message.getCreated()) {
             failures = 0;
-            created(watcher, message.getHeader());
+            onCreated(watcher, message.getHeader());
         } else if (message.getEventsCount() == 0) {
-            watcher.next = Math.max(watcher.next, revision + 1); // a progress notification
+            watcher.nextRevision = Math.max(watcher.nextRevision, revision + 1); // a progress notification
         } else {
-            watcher.received(
+            watcher.onChanges(
                     message.getEventsList().stream().map(ProtoConverter::change).toList(), !message.getFragment());
-            if (watcher.away) leave(watcher);
+            if (watcher.paused) removeFromStream(watcher);
         }
-        watcher.reached = Math.max(watcher.reached, revision);
+        watcher.highestSeenRevision = Math.max(watcher.highestSeenRevision, revision);
     }
 
     /**
      * Detects that the store has lost changes which the watch has delivered, because it was restored from a backup or
      * recreated. It then has another cluster ID or a lower revision.
      */
-    private void created(WatchState watcher, ResponseHeader header) {
-        long before = watcher.cluster;
-        watcher.cluster = header.getClusterId();
-        if (before != 0 && watcher.cluster != 0 && watcher.cluster != before) {
-            leave(watcher);
-            refresh(watcher);
-        } else if (header.getRevision() < watcher.reached) {
-            compare(watcher, watcher.id, watcher.reached);
+    private void onCreated(WatchState watcher, ResponseHeader header) {
+        long previousClusterId = watcher.clusterId;
+        watcher.clusterId = header.getClusterId();
+        if (previousClusterId != 0 && watcher.clusterId != 0 && watcher.clusterId != previousClusterId) {
+            removeFromStream(watcher);
+            resync(watcher);
+        } else if (header.getRevision() < watcher.highestSeenRevision) {
+            checkForRollback(watcher, watcher.id, watcher.highestSeenRevision);
         } else {
-            begun(watcher);
+            markCreated(watcher);
         }
     }
 
-    private void begun(WatchState watcher) {
-        watcher.resumed();
-        watcher.begun.completeAsync(() -> watcher, executor);
+    private void markCreated(WatchState watcher) {
+        watcher.onReconnected();
+        watcher.created.completeAsync(() -> watcher, executor);
     }
 
     /**
      * A lagging member also reports a lower revision, so this checks the cluster's revision with a linearizable read.
      */
-    private void compare(WatchState watcher, long id, long reached) {
-        requests.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((got, failure) -> {
+    private void checkForRollback(WatchState watcher, long id, long reached) {
+        rpc.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((result, failure) -> {
             synchronized (this) {
                 if (watcher.id != id) return; // each new stream checks again
                 if (failure != null) {
-                    later(() -> compare(watcher, id, reached));
-                } else if (got.revision() < reached) {
-                    leave(watcher);
-                    refresh(watcher);
+                    retryLater(() -> checkForRollback(watcher, id, reached));
+                } else if (result.revision() < reached) {
+                    removeFromStream(watcher);
+                    resync(watcher);
                 } else {
-                    begun(watcher);
+                    markCreated(watcher);
                 }
             }
         });
     }
 
-    private void later(Runnable work) {
-        if (!closed) timer.schedule(work, calls.settings().patience().toMillis(), TimeUnit.MILLISECONDS);
+    private void retryLater(Runnable work) {
+        if (!closed) timer.schedule(work, calls.settings().hedgeDelay().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void canceled(WatchState watcher, WatchResponse message) {
-        String reason = ErrorClassifier.plain(message.getCancelReason());
-        boolean login = ErrorClassifier.next(Status.UNKNOWN.withDescription(reason)) == Next.LOGIN;
+    private void onCanceled(WatchState watcher, WatchResponse message) {
+        String reason = ErrorClassifier.stripGoPrefix(message.getCancelReason());
+        boolean login = ErrorClassifier.classify(Status.UNKNOWN.withDescription(reason)) == Action.LOGIN;
         if (message.getCompactRevision() != 0) {
-            refresh(watcher);
-        } else if (login && calls.tokens().areUsed()) {
+            resync(watcher);
+        } else if (login && calls.authToken().isEnabled()) {
             if (stream != null) stream.restart();
         } else {
             all.remove(watcher);
-            watcher.failed(
+            watcher.fail(
                     login || reason.contains("permission denied")
                             ? new AccessDeniedException(reason, "PERMISSION_DENIED")
-                            : new StoreException(reason.isEmpty() ? "the server canceled the watch" : reason, "CANCELLED"));
+                            : new StoreException(
+                                    reason.isEmpty() ? "the server canceled the watch" : reason, "CANCELLED"));
         }
     }
 
@@ -245,69 +246,69 @@ final class WatchMultiplexer {
      * Resynchronizes a watch whose missing changes are unavailable: reads all watched keys and passes them to the
      * listener.
      */
-    private void refresh(WatchState watcher) {
-        watcher.away = true;
-        requests.copy(watcher.keys).whenComplete((copy, failure) -> {
+    private void resync(WatchState watcher) {
+        watcher.paused = true;
+        rpc.getAll(watcher.keys).whenComplete((snapshot, failure) -> {
             synchronized (this) {
                 if (watcher.closed) return;
-                if (copy != null) {
-                    watcher.refreshed(copy);
-                    watcher.begun.completeAsync(() -> watcher, executor);
+                if (snapshot != null) {
+                    watcher.onResync(snapshot);
+                    watcher.created.completeAsync(() -> watcher, executor);
                     create(watcher);
                 } else {
-                    later(() -> refresh(watcher));
+                    retryLater(() -> resync(watcher));
                 }
             }
         });
     }
 
-    private void leave(WatchState watcher) {
+    private void removeFromStream(WatchState watcher) {
         if (watcher.id == 0) return;
         onStream.remove(watcher.id);
         if (stream != null) {
             var cancel = WatchCancelRequest.newBuilder().setWatchId(watcher.id);
             stream.send(WatchRequest.newBuilder().setCancelRequest(cancel).build());
         }
-        watcher.leftStream();
+        watcher.onRemovedFromStream();
     }
 
     /** Called when the listener's queue is drained. Recreates the watch if it was paused for backpressure. */
-    synchronized void caughtUp(WatchState watcher) {
-        if (watcher.isFull() && !watcher.closed) create(watcher);
+    synchronized void onListenerCaughtUp(WatchState watcher) {
+        if (watcher.isBackpressured() && !watcher.closed) create(watcher);
     }
 
     synchronized void close(WatchState watcher) {
         watcher.closed = true;
         all.remove(watcher);
-        leave(watcher);
+        removeFromStream(watcher);
         var idle = stream;
         if (all.isEmpty() && idle != null) {
             stream = null;
             onStream.clear();
-            asked.clear();
+            pendingCreates.clear();
             idle.abort("nothing is watched");
         }
     }
 
-    private synchronized void broken(Stream broken, Status status) {
-        if (broken != stream) return;
+    private synchronized void onStreamClosed(Stream onStreamClosed, Status status) {
+        if (onStreamClosed != stream) return;
         stream = null;
-        for (var watcher : onStream.values()) watcher.leftStream();
+        for (var watcher : onStream.values()) watcher.onRemovedFromStream();
         onStream.clear();
-        asked.clear();
+        pendingCreates.clear();
         if (closed) return;
-        if (ErrorClassifier.next(status) == Next.LOGIN) calls.tokens().expired(broken.token);
-        else calls.endpoints().avoid(broken.endpoint);
+        if (ErrorClassifier.classify(status) == Action.LOGIN) calls.authToken().invalidate(onStreamClosed.token);
+        else calls.endpoints().failOver(onStreamClosed.endpoint);
         if (status.getCode() == Status.Code.PERMISSION_DENIED)
-            failAll((AccessDeniedException) ErrorClassifier.exception(status));
-        openLater(broken.endpoint.url + ": " + ErrorClassifier.text(status));
+            failAll((AccessDeniedException) ErrorClassifier.toException(status));
+        openLater(onStreamClosed.endpoint.url + ": " + ErrorClassifier.text(status));
     }
 
     synchronized void close() {
         closed = true;
         for (var watcher : all) {
             watcher.closed = true;
-            watcher.begun.completeExceptionally(ActiveCalls.closedException());
+            watcher.created.completeExceptionally(ActiveCalls.closedException());
         }
         all.clear();
         if (stream != null) stream.abort("closed");
@@ -318,8 +319,8 @@ final class WatchMultiplexer {
         final Endpoint endpoint;
         final String token;
         final ClientCall<WatchRequest, WatchResponse> call;
-        private boolean heard;
-        private boolean over;
+        private boolean responded;
+        private boolean finished;
 
         Stream(Endpoint endpoint, String token) {
             this.endpoint = endpoint;
@@ -328,48 +329,48 @@ final class WatchMultiplexer {
         }
 
         void start() {
-            endpoint.wake();
+            endpoint.reconnectIfFailed();
             call.start(this, Call.headers(token, true));
             call.request(1);
-            long patience = 2 * calls.settings().patience().toMillis();
-            timer.schedule(this::giveUpIfMute, patience, TimeUnit.MILLISECONDS);
+            long timeoutMillis = 2 * calls.settings().hedgeDelay().toMillis();
+            timer.schedule(this::abortIfUnresponsive, timeoutMillis, TimeUnit.MILLISECONDS);
         }
 
         /** Cancels the stream if the member accepted the connection but never responded. */
-        private void giveUpIfMute() {
+        private void abortIfUnresponsive() {
             synchronized (WatchMultiplexer.this) {
-                if (!heard && !over && !calls.endpoints().isOne()) abort("no response");
+                if (!responded && !finished && !calls.endpoints().isSingle()) abort("no response");
             }
         }
 
         void send(WatchRequest request) {
-            if (!over) call.sendMessage(request);
+            if (!finished) call.sendMessage(request);
         }
 
         /** Cancels the stream; gRPC then calls {@link #onClose}. */
         void abort(String reason) {
-            if (over) return;
-            over = true;
+            if (finished) return;
+            finished = true;
             call.cancel(reason, null);
         }
 
         /** Cancels the stream, so that a new one is opened with a new token. */
         void restart() {
-            calls.tokens().expired(token);
+            calls.authToken().invalidate(token);
             abort("a new token is needed");
         }
 
         @Override
         public void onMessage(WatchResponse message) {
-            heard = true;
-            received(this, message);
+            responded = true;
+            onResponse(this, message);
             call.request(1);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            over = true;
-            broken(this, status);
+            finished = true;
+            onStreamClosed(this, status);
         }
     }
 }

@@ -22,13 +22,13 @@ final class WatchState implements Watch {
      * If more bytes are queued for a slow listener, the watch is removed from the stream until the listener has caught
      * up.
      */
-    static final long LONGEST_QUEUE_BYTES = 16 << 20;
+    static final long MAX_QUEUED_BYTES = 16 << 20;
 
-    private static final long CHANGE_BYTES = 200;
+    private static final long CHANGE_OVERHEAD_BYTES = 200;
 
     final Keys keys;
-    final boolean before;
-    final CompletableFuture<Watch> begun = new CompletableFuture<>();
+    final boolean withPrevious;
+    final CompletableFuture<Watch> created = new CompletableFuture<>();
     private final WatchListener listener;
     private final WatchMultiplexer watches;
     private final SerialExecutor callbacks;
@@ -36,38 +36,43 @@ final class WatchState implements Watch {
     /** The watch's id on the stream; 0 while it is on no stream. */
     long id;
     /** The first revision not yet received. */
-    long next;
+    long nextRevision;
     /** The newest revision that the store is known to have reached. */
-    long reached;
+    long highestSeenRevision;
     /** The id of the cluster that serves the watch; 0 if not known. */
-    long cluster;
+    long clusterId;
     /**
      * Whether the watch is kept off the stream, because its listener lags or because its start revision or its keys are
      * being read.
      */
-    boolean away;
+    boolean paused;
 
-    private boolean full;
-    boolean interrupted;
+    private boolean queueFull;
+    boolean disconnected;
     boolean closed;
-    private List<Change> part = new ArrayList<>();
+    private List<Change> incompleteChanges = new ArrayList<>();
 
     WatchState(
-            WatchMultiplexer watches, Keys keys, long from, boolean before, WatchListener listener, Executor executor) {
+            WatchMultiplexer watches,
+            Keys keys,
+            long from,
+            boolean withPrevious,
+            WatchListener listener,
+            Executor executor) {
         this.watches = watches;
         this.keys = requireNonNull(keys, "keys");
-        this.next = from;
-        this.before = before;
+        this.nextRevision = from;
+        this.withPrevious = withPrevious;
         this.listener = requireNonNull(listener, "listener");
-        this.callbacks = new SerialExecutor(executor, () -> watches.caughtUp(this));
+        this.callbacks = new SerialExecutor(executor, () -> watches.onListenerCaughtUp(this));
     }
 
     /**
      * Completes when the server has created the watch. On a timeout, or if the future is cancelled, the watch is
      * closed.
      */
-    CompletableFuture<Watch> begunWithin(Duration timeout) {
-        var inTime = begun.copy()
+    CompletableFuture<Watch> createdWithin(Duration timeout) {
+        var inTime = created.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
@@ -84,62 +89,63 @@ final class WatchState implements Watch {
     /**
      * @param complete false for a fragment, whose last revision may continue in the next response
      */
-    void received(List<Change> changes, boolean complete) {
-        part.addAll(changes);
-        if (part.isEmpty()) return;
-        long last = part.getLast().revision();
-        int whole = part.size();
-        if (!complete) while (whole > 0 && part.get(whole - 1).revision() == last) whole--;
+    void onChanges(List<Change> changes, boolean complete) {
+        incompleteChanges.addAll(changes);
+        if (incompleteChanges.isEmpty()) return;
+        long last = incompleteChanges.getLast().revision();
+        int whole = incompleteChanges.size();
+        if (!complete) while (whole > 0 && incompleteChanges.get(whole - 1).revision() == last) whole--;
         if (whole == 0) return;
-        var told = List.copyOf(part.subList(0, whole));
-        part = new ArrayList<>(part.subList(whole, part.size()));
-        next = told.getLast().revision() + 1;
+        var batch = List.copyOf(incompleteChanges.subList(0, whole));
+        incompleteChanges = new ArrayList<>(incompleteChanges.subList(whole, incompleteChanges.size()));
+        nextRevision = batch.getLast().revision() + 1;
         long bytes = 0;
-        for (var change : told)
-            bytes +=
-                    CHANGE_BYTES + change.key().length() + change.item().value().length();
-        full = tell(bytes, () -> listener.changed(told)) > LONGEST_QUEUE_BYTES;
-        away = full;
+        for (var change : batch)
+            bytes += CHANGE_OVERHEAD_BYTES
+                    + change.key().length()
+                    + change.keyValue().value().length();
+        queueFull = enqueue(bytes, () -> listener.onChange(batch)) > MAX_QUEUED_BYTES;
+        paused = queueFull;
     }
 
     /** Whether the watch is off the stream because its listener lags behind. */
-    boolean isFull() {
-        return full && away;
+    boolean isBackpressured() {
+        return queueFull && paused;
     }
 
-    private long tell(long bytes, Runnable event) {
+    private long enqueue(long bytes, Runnable event) {
         return callbacks.add(bytes, () -> {
             if (!closed) event.run();
         });
     }
 
     /** Drops the changes of an incomplete revision: the next stream sends the whole revision. */
-    void leftStream() {
+    void onRemovedFromStream() {
         id = 0;
-        part.clear();
+        incompleteChanges.clear();
     }
 
-    void interrupted(String reason) {
-        if (interrupted || !begun.isDone()) return;
-        interrupted = true;
-        tell(0, () -> listener.interrupted(reason));
+    void disconnected(String reason) {
+        if (disconnected || !created.isDone()) return;
+        disconnected = true;
+        enqueue(0, () -> listener.onDisconnected(reason));
     }
 
-    void resumed() {
-        if (!interrupted) return;
-        interrupted = false;
-        tell(0, listener::resumed);
+    void onReconnected() {
+        if (!disconnected) return;
+        disconnected = false;
+        enqueue(0, listener::onReconnected);
     }
 
-    void refreshed(Result.Got copy) {
-        next = copy.revision() + 1;
-        reached = copy.revision();
-        tell(0, () -> listener.refreshed(copy));
+    void onResync(Result.GetResult snapshot) {
+        nextRevision = snapshot.revision() + 1;
+        highestSeenRevision = snapshot.revision();
+        enqueue(0, () -> listener.onResync(snapshot));
     }
 
     /** Reports the failure: to the caller of {@link Store#watch} if the watch never began, else to the listener. */
-    void failed(StoreException cause) {
-        if (!begun.completeExceptionally(cause)) tell(0, () -> listener.failed(cause));
+    void fail(StoreException cause) {
+        if (!created.completeExceptionally(cause)) enqueue(0, () -> listener.onError(cause));
     }
 
     @Override

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.client.Call.Effect;
+import io.actd.client.Call.Idempotency;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.StatusRequest;
@@ -44,24 +44,24 @@ class ClusterFaultTest {
     private static final int WRITERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** A busy host may complete a call late; a call that takes this long counts as hanging. */
-    private static final Duration HANGS = TIMEOUT.multipliedBy(4);
+    private static final Duration HANG_THRESHOLD = TIMEOUT.multipliedBy(4);
     /** The time limit for member starts, leader elections and watch failovers. */
-    private static final Duration LATEST = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final List<Member> members = new ArrayList<>();
-    private final BlockingQueue<Change> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Change> received = new LinkedBlockingQueue<>();
     /** The newest version of each key, as the watch reported it. */
     private final Map<Bytes, Long> versions = new HashMap<>();
 
-    private long toldUpTo;
-    private volatile boolean over;
+    private long receivedRevision;
+    private volatile boolean stopped;
 
     @TempDir
     Path dir;
 
     private enum Fault {
         REPLACED,
-        FROZEN,
+        PAUSED,
         KILLED
     }
 
@@ -78,7 +78,7 @@ class ClusterFaultTest {
 
         private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
             return store.calls()
-                    .call(method, request, answer -> answer, Effect.READ)
+                    .call(method, request, response -> response, Idempotency.READ_ONLY)
                     .join();
         }
 
@@ -90,7 +90,7 @@ class ClusterFaultTest {
             return status().getHeader().getMemberId();
         }
 
-        void handOver(Member next) {
+        void transferLeadership(Member next) {
             ask(
                     MaintenanceGrpc.getMoveLeaderMethod(),
                     MoveLeaderRequest.newBuilder().setTargetID(next.id()).build());
@@ -116,28 +116,28 @@ class ClusterFaultTest {
 
     @AfterEach
     void stop() {
-        over = true;
+        stopped = true;
         for (var member : members) member.close();
     }
 
     /** Retries a request until it succeeds. */
-    private static <T> T insist(Supplier<T> question) {
+    private static <T> T retry(Supplier<T> request) {
         long begun = System.nanoTime();
         while (true) {
             try {
-                return question.get();
+                return request.get();
             } catch (StoreException | CompletionException e) {
-                if (System.nanoTime() - begun > LATEST.toNanos()) throw e;
+                if (System.nanoTime() - begun > MAX_WAIT.toNanos()) throw e;
             }
         }
     }
 
-    private void lead(Member next) {
-        insist(() -> {
+    private void makeLeader(Member next) {
+        retry(() -> {
             for (var member : members) {
                 var status = member.status();
                 if (status.getLeader() != status.getHeader().getMemberId()) continue;
-                if (member != next) member.handOver(next);
+                if (member != next) member.transferLeadership(next);
                 return next;
             }
             throw new StoreException("no leader yet", "UNAVAILABLE");
@@ -151,7 +151,7 @@ class ClusterFaultTest {
     private long write(Settings settings, String key) {
         long longest = 0;
         try (var store = Store.connect(settings)) {
-            for (int i = 0; !over; i++) {
+            for (int i = 0; !stopped; i++) {
                 long begun = System.nanoTime();
                 try {
                     store.put(key, "" + i);
@@ -166,64 +166,71 @@ class ClusterFaultTest {
 
     @ParameterizedTest
     @EnumSource(ServerUnderTest.class)
-    void no_call_hangs_and_each_event_is_told_once(ServerUnderTest target) throws Exception {
+    void leaderFails_noCallHangsAndEachEventArrivesOnce(ServerUnderTest target) throws Exception {
         start(target);
-        lead(members.getFirst());
+        makeLeader(members.getFirst());
         var urls = members.stream().map(member -> member.url).toArray(String[]::new);
         var settings = Settings.of(urls).withTimeout(TIMEOUT);
         try (var store = Store.connect(settings);
-                var session = insist(() -> store.session(LATEST));
+                var session = retry(() -> store.session(MAX_WAIT));
                 var watching = Store.connect(settings);
-                var watch = insist(() -> watching.watch(prefix("w/"), told::add))) {
-            insist(() -> store.put(Op.put("w/session", "").during(session)));
+                var watch = retry(() -> watching.watch(prefix("w/"), received::add))) {
+            retry(() -> store.put(Op.put("w/session", "").withSession(session)));
             var writers = new ArrayList<CompletableFuture<Long>>();
             for (int i = 0; i < WRITERS; i++) {
                 var key = "w/" + i;
                 writers.add(CompletableFuture.supplyAsync(() -> write(settings, key), Thread::startVirtualThread));
             }
-            for (int round = 0; round < ROUNDS; round++) for (var fault : Fault.values()) play(fault, store, watching);
-            over = true;
+            for (int round = 0; round < ROUNDS; round++)
+                for (var fault : Fault.values()) inject(fault, store, watching);
+            stopped = true;
             for (var writer : writers) {
-                long longest = writer.get(LATEST.toSeconds(), TimeUnit.SECONDS);
-                assertTrue(longest < HANGS.toNanos(), () -> "a call took " + longest / 1_000_000 + " ms");
+                long longest = writer.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
+                assertTrue(longest < HANG_THRESHOLD.toNanos(), () -> "a call took " + longest / 1_000_000 + " ms");
             }
-            assertTrue(session.isHeld());
-            var items = insist(() -> store.get(Op.get(prefix("w/")))).items();
-            assertTrue(items.stream().anyMatch(item -> item.lease() == session.lease()), "the session's key is gone");
-            awaitChange(insist(() -> store.put("w/last", "")));
-            for (var item : items)
-                assertTrue(versions.getOrDefault(item.key(), 0L) >= item.version(), () -> "events are missing for " + item);
+            assertTrue(session.isAlive());
+            var keyValues = retry(() -> store.get(Op.get(prefix("w/")))).keyValues();
+            assertTrue(
+                    keyValues.stream().anyMatch(keyValue -> keyValue.lease() == session.lease()),
+                    "the session's key is gone");
+            awaitChange(retry(() -> store.put("w/last", "")));
+            for (var keyValue : keyValues)
+                assertTrue(
+                        versions.getOrDefault(keyValue.key(), 0L) >= keyValue.version(),
+                        () -> "events are missing for " + keyValue);
         }
     }
 
     /** @param watching makes no calls, so its current endpoint is the member that serves its watch */
-    private void play(Fault fault, Store store, Store watching) throws Exception {
+    private void inject(Fault fault, Store store, Store watching) throws Exception {
         var url = watching.calls().endpoints().current().url;
         var used = members.stream()
                 .filter(member -> member.url.equals(url))
                 .findAny()
                 .orElseThrow();
-        lead(used);
+        makeLeader(used);
         switch (fault) {
-            case REPLACED -> lead(members.get((members.indexOf(used) + 1) % members.size()));
-            case FROZEN -> used.process.pause();
+            case REPLACED -> makeLeader(members.get((members.indexOf(used) + 1) % members.size()));
+            case PAUSED -> used.process.pause();
             case KILLED -> used.process.kill9();
         }
-        awaitChange(insist(() -> store.put("w/probe", fault.name())));
-        if (fault == Fault.FROZEN) used.process.resume();
+        awaitChange(retry(() -> store.put("w/probe", fault.name())));
+        if (fault == Fault.PAUSED) used.process.resume();
         if (fault == Fault.KILLED) used.process.relaunch();
-        insist(used::status);
+        retry(used::status);
     }
 
     /** Checks all changes up to a revision. Versions of a key count its writes, so they must come as 1, 2, 3 and so on. */
     private void awaitChange(long revision) throws InterruptedException {
-        while (toldUpTo < revision) {
-            var change = told.poll(LATEST.toSeconds(), TimeUnit.SECONDS);
-            assertNotNull(change, () -> "the watch hangs at revision " + toldUpTo + ", not yet at " + revision);
+        while (receivedRevision < revision) {
+            var change = received.poll(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
+            assertNotNull(change, () -> "the watch hangs at revision " + receivedRevision + ", not yet at " + revision);
             assertEquals(
-                    versions.merge(change.key(), 1L, Long::sum), change.item().version(), change::toString);
-            assertTrue(change.revision() > toldUpTo, () -> "out of order: " + change);
-            toldUpTo = change.revision();
+                    versions.merge(change.key(), 1L, Long::sum),
+                    change.keyValue().version(),
+                    change::toString);
+            assertTrue(change.revision() > receivedRevision, () -> "out of order: " + change);
+            receivedRevision = change.revision();
         }
     }
 }

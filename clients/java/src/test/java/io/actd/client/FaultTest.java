@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the client against endpoints that refuse connections, stop responding or come back. */
 class FaultTest extends ServerTest {
-    private static final Duration PATIENCE = Duration.ofMillis(400);
+    private static final Duration HEDGE_DELAY = Duration.ofMillis(400);
 
     @Test
-    void a_dead_endpoint_costs_no_call() throws Exception {
+    void oneEndpointDown_callsSucceed() throws Exception {
         String dead = "http://127.0.0.1:" + Ports.free();
         for (int i = 0; i < 10; i++) { // the client shuffles them
             try (var client = Store.connect(dead + "," + server.url())) {
@@ -33,7 +33,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    void nothing_was_written_if_no_endpoint_could_be_reached() throws Exception {
+    void noEndpointReachable_putThrowsUnavailable() throws Exception {
         String dead = "http://127.0.0.1:" + Ports.free();
         try (var client = Store.connect(Settings.of(dead).withTimeout(Duration.ofSeconds(2)))) {
             var failure = assertThrows(StoreUnavailableException.class, () -> client.put("b", "1"));
@@ -43,7 +43,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    void a_watch_that_can_not_begin_ends_with_the_time_out() throws Exception {
+    void noEndpointReachable_watchFromRevisionTimesOut() throws Exception {
         try (var client =
                 Store.connect(Settings.of("http://127.0.0.1:" + Ports.free()).withTimeout(Duration.ofMillis(100)))) {
             var watch = client.async().watch(Keys.all(), 5, change -> {}).toCompletableFuture();
@@ -57,7 +57,7 @@ class FaultTest extends ServerTest {
 
     @Test
     @Tag("soak")
-    void a_host_may_have_an_underscore_but_a_port_must_exist() {
+    void endpointUrl_allowsUnderscoreAndRequiresValidPort() {
         // DNS may be slow. This fills the JVM's negative cache.
         assertThrows(UnknownHostException.class, () -> InetAddress.getByName("no_such_host"));
         for (var url : List.of("http://no_such_host:2379", "no_such_host:2379")) {
@@ -71,15 +71,15 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    void a_silent_server_is_passed_over_by_reads_and_leaves_a_write_in_doubt() throws Exception {
-        try (var cable = new TcpProxy(server.url());
+    void unresponsiveEndpoint_readIsHedgedAndWriteOutcomeIsUnknown() throws Exception {
+        try (var proxy = new TcpProxy(server.url());
                 var spare = new TcpProxy(server.url())) {
-            var settings = Settings.of(cable.url(), spare.url())
+            var settings = Settings.of(proxy.url(), spare.url())
                     .withTimeout(Duration.ofSeconds(3))
-                    .withPatience(PATIENCE);
+                    .withHedgeDelay(HEDGE_DELAY);
             try (var client = Store.connect(settings)) {
                 client.put("c", "1");
-                var used = client.calls().endpoints().current().url.equals(cable.url()) ? cable : spare;
+                var used = client.calls().endpoints().current().url.equals(proxy.url()) ? proxy : spare;
                 used.pause();
                 var pending = client.async().put("c", "2").toCompletableFuture();
                 assertEquals(1, client.get("c").orElseThrow().asLong());
@@ -92,22 +92,22 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    void a_client_finds_a_server_that_comes_back() throws Exception {
-        try (var cable = new TcpProxy(server.url());
-                var client = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(3)))) {
+    void serverComesBack_clientReconnects() throws Exception {
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(3)))) {
             client.put("e", "1");
-            cable.rejectConnections();
+            proxy.rejectConnections();
             assertThrows(StoreException.class, () -> client.get("e"));
-            cable.acceptConnections();
+            proxy.acceptConnections();
             assertEquals(1, client.get("e").orElseThrow().asLong());
         }
     }
 
     @Test
     @Tag("soak")
-    void a_session_outlives_its_lease_while_the_store_answers_and_is_lost_before_its_keys_are() throws Exception {
-        try (var cable = new TcpProxy(server.url());
-                var client = Store.connect(Settings.of(cable.url()).withPatience(PATIENCE))) {
+    void keepAlivesStop_sessionIsLostBeforeKeysExpire() throws Exception {
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(Settings.of(proxy.url()).withHedgeDelay(HEDGE_DELAY))) {
             var states = new LinkedBlockingQueue<State>();
             var session = client.session(Duration.ofSeconds(4));
             session.onChange(states::add);
@@ -116,35 +116,35 @@ class FaultTest extends ServerTest {
             });
             var left = new LinkedBlockingQueue<State>();
             session.onChange(left::add).close();
-            client.put(Op.put("f", "mine").during(session));
+            client.put(Op.put("f", "mine").withSession(session));
             long begun = System.nanoTime();
             while (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(6)) {
-                assertTrue(session.isHeld());
+                assertTrue(session.isAlive());
                 assertTrue(store.get("f").isPresent());
                 LockSupport.parkNanos(1_000_000);
             }
             assertTrue(states.isEmpty());
-            cable.pause();
-            assertEquals(State.IN_DOUBT, states.poll(10, TimeUnit.SECONDS));
+            proxy.pause();
+            assertEquals(State.SUSPENDED, states.poll(10, TimeUnit.SECONDS));
             assertEquals(State.LOST, states.poll(10, TimeUnit.SECONDS));
             assertTrue(left.isEmpty());
             assertTrue(store.get("f").isPresent(), "the key expired before the session was reported lost");
             while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
-            cable.resume();
+            proxy.resume();
         }
     }
 
     @Test
-    void a_closed_session_takes_its_keys_along() {
+    void sessionClosed_deletesItsKeys() {
         var session = store.session();
-        store.put(Op.put("g", "mine").during(session));
+        store.put(Op.put("g", "mine").withSession(session));
         session.close();
         assertTrue(store.get("g").isEmpty());
         assertEquals(State.LOST, session.state());
     }
 
     @Test
-    void whoever_waits_hears_that_the_client_was_closed() throws Exception {
+    void clientClosed_losesSessionsAndRejectsCalls() throws Exception {
         var closed = Store.connect(server.url());
         var session = closed.session();
         closed.close();

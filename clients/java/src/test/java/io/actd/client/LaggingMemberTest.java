@@ -34,35 +34,35 @@ class LaggingMemberTest {
         return ResponseHeader.newBuilder().setRevision(revision);
     }
 
-    private void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
-        answer.onNext(
+    private void range(RangeRequest request, StreamObserver<RangeResponse> response) {
+        response.onNext(
                 RangeResponse.newBuilder().setHeader(header(revision.get())).build());
-        answer.onCompleted();
+        response.onCompleted();
     }
 
     /** Each stream delivers one event. The second is created at an older revision than the first has reached. */
-    private StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answer) {
+    private StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> response) {
         boolean first = revision.get() == 10;
-        streams.add(answer);
+        streams.add(response);
         return new StreamObserver<>() {
             @Override
             public void onNext(WatchRequest request) {
                 long id = request.getCreateRequest().getWatchId();
                 long present = first ? revision.get() : 5;
-                answer.onNext(WatchResponse.newBuilder()
+                response.onNext(WatchResponse.newBuilder()
                         .setHeader(header(present))
                         .setWatchId(id)
                         .setCreated(true)
                         .build());
                 long next = revision.incrementAndGet();
-                var item = KeyValue.newBuilder()
+                var keyValue = KeyValue.newBuilder()
                         .setKey(ByteString.copyFromUtf8("a"))
                         .setValue(ByteString.copyFromUtf8("" + next))
                         .setModRevision(next);
-                answer.onNext(WatchResponse.newBuilder()
+                response.onNext(WatchResponse.newBuilder()
                         .setHeader(header(next))
                         .setWatchId(id)
-                        .addEvents(Event.newBuilder().setKv(item))
+                        .addEvents(Event.newBuilder().setKv(keyValue))
                         .build());
             }
 
@@ -75,7 +75,7 @@ class LaggingMemberTest {
     }
 
     @Test
-    void a_watch_goes_on_at_a_member_that_lags_behind() throws Exception {
+    void reconnectToLaggingMember_watchResumesWithoutResync() throws Exception {
         int port = Ports.free();
         var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                 .addService(ServerServiceDefinition.builder("etcdserverpb.KV")
@@ -86,13 +86,13 @@ class LaggingMemberTest {
                         .build())
                 .build()
                 .start();
-        var notes = new WatchTest.Notes();
+        var listener = new WatchTest.RecordingListener();
         try (var client = Store.connect("http://127.0.0.1:" + port);
-                var watch = client.watch("a", notes)) {
-            assertEquals("a=11", notes.next());
+                var watch = client.watch("a", listener)) {
+            assertEquals("a=11", listener.next());
             streams.remove().onError(Status.UNAVAILABLE.asException());
-            assertEquals("interrupted", notes.next());
-            assertEquals(Set.of("a=12", "resumed"), Set.of(notes.next(), notes.next()));
+            assertEquals("interrupted", listener.next());
+            assertEquals(Set.of("a=12", "resumed"), Set.of(listener.next(), listener.next()));
         } finally {
             server.shutdownNow();
         }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.client.Call.Effect;
+import io.actd.client.Call.Idempotency;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
@@ -33,7 +33,9 @@ class SecurityTest {
     Path dir;
 
     private static <Q> void ask(Store store, MethodDescriptor<Q, ?> method, Q request) {
-        store.calls().call(method, request, done -> done, Effect.ONCE).join();
+        store.calls()
+                .call(method, request, done -> done, Idempotency.AT_MOST_ONCE)
+                .join();
     }
 
     private static void user(Store store, String name, String role) {
@@ -59,11 +61,11 @@ class SecurityTest {
 
     @ParameterizedTest
     @EnumSource(ServerUnderTest.class)
-    void a_client_logs_in_again_when_its_token_has_expired(ServerUnderTest target) throws Exception {
+    void tokenInvalidated_clientLogsInAgain(ServerUnderTest target) throws Exception {
         String url = "http://127.0.0.1:" + Ports.free();
         var settings = Settings.of(url);
         var root = settings.withLogin("root", "secret");
-        var notes = new WatchTest.Notes();
+        var listener = new WatchTest.RecordingListener();
         try (var store = Store.connect(root)) {
             try (var server = target.start(dir, url, Map.of())) {
                 store.put("a", "1"); // a client with a login also works while authentication is off
@@ -71,29 +73,29 @@ class SecurityTest {
                 user(store, "guest", "nobody");
                 ask(store, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
                 store.put("a", "2");
-                store.watch(prefix("a"), notes);
+                store.watch(prefix("a"), listener);
                 try (var guest = Store.connect(settings.withLogin("guest", "secret"));
-                        var liar = Store.connect(settings.withLogin("root", "guess"));
+                        var wrongPassword = Store.connect(settings.withLogin("root", "guess"));
                         var nobody = Store.connect(settings)) {
                     assertThrows(AccessDeniedException.class, () -> guest.get("a"));
-                    assertThrows(AccessDeniedException.class, () -> guest.watch("a", notes));
-                    assertThrows(AccessDeniedException.class, () -> liar.get("a"));
+                    assertThrows(AccessDeniedException.class, () -> guest.watch("a", listener));
+                    assertThrows(AccessDeniedException.class, () -> wrongPassword.get("a"));
                     assertThrows(AccessDeniedException.class, () -> nobody.get("a"));
-                    assertThrows(AccessDeniedException.class, () -> nobody.watch(prefix("a"), 1, notes));
+                    assertThrows(AccessDeniedException.class, () -> nobody.watch(prefix("a"), 1, listener));
                 }
             }
-            assertEquals("interrupted", notes.next());
+            assertEquals("interrupted", listener.next());
             try (var server = target.start(dir, url, Map.of())) { // the new server knows no old tokens
                 store.put("a", "3");
-                assertEquals("resumed", notes.next());
-                assertEquals("a=3", notes.next());
+                assertEquals("resumed", listener.next());
+                assertEquals("a=3", listener.next());
             }
         }
     }
 
     @ParameterizedTest
     @EnumSource(ServerUnderTest.class)
-    void an_endpoint_without_a_scheme_is_encrypted_if_certificates_are_given(ServerUnderTest target) throws Exception {
+    void endpointWithoutScheme_usesTlsIfConfigured(ServerUnderTest target) throws Exception {
         new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
         var tls = Tls.trusting(dir.resolve("ca.crt"));
         String address = "127.0.0.1:" + Ports.free();
@@ -113,10 +115,10 @@ class SecurityTest {
     @ParameterizedTest
     @EnumSource(ServerUnderTest.class)
     @Tag("soak")
-    void certificates_are_read_again_when_they_are_renewed(ServerUnderTest target) throws Exception {
+    void certificatesRotated_areReloaded(ServerUnderTest target) throws Exception {
         new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
-        var authority = new TestCa(dir, "clients.crt");
-        authority.issue("client", "somebody");
+        var ca = new TestCa(dir, "clients.crt");
+        ca.issue("client", "somebody");
         String url = "https://127.0.0.1:" + Ports.free();
         var flags = Map.of(
                 "cert-file", dir.resolve("server.crt").toString(),
@@ -129,10 +131,10 @@ class SecurityTest {
         new TestCa(dir, "others.crt").issue("own", "stranger");
         try (var server = target.start(dir, url, flags);
                 var bare = Store.connect(settings.withTls(tls));
-                var distrustful = Store.connect(settings);
+                var withoutCa = Store.connect(settings);
                 var store = Store.connect(settings.withTls(own).withTimeout(Duration.ofSeconds(8)))) {
             assertThrows(StoreException.class, () -> bare.put("a", "1"));
-            assertThrows(StoreException.class, () -> distrustful.put("a", "1"));
+            assertThrows(StoreException.class, () -> withoutCa.put("a", "1"));
             assertThrows(StoreException.class, () -> store.put("a", "1"));
             for (var file : new String[] {"crt", "key"})
                 Files.move(

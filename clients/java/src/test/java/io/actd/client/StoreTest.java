@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 /** Reads, writes and transactions. */
 class StoreTest extends ServerTest {
     @Test
-    void a_value_is_written_read_and_deleted() {
+    void putGetDelete_roundTrips() {
         long revision = store.put("a/1", "50");
-        var item = store.get("a/1").orElseThrow();
-        assertEquals(50, item.asLong());
-        assertEquals(revision, item.modRevision());
+        var keyValue = store.get("a/1").orElseThrow();
+        assertEquals(50, keyValue.asLong());
+        assertEquals(revision, keyValue.modRevision());
         assertTrue(store.delete("a/1"));
         assertFalse(store.delete("a/1"));
         assertTrue(store.get("a/1").isEmpty());
@@ -29,29 +29,29 @@ class StoreTest extends ServerTest {
     }
 
     @Test
-    void a_transaction_goes_one_way_or_the_other() {
+    void transaction_runsThenOrOtherwise() {
         long seen = store.put("stock/7", "12");
         var sale = store.when(key("stock/7").hasModRevision(seen))
                 .then(put("stock/7", "11"), put("log/918", "sold"))
                 .otherwise(get("stock/7"));
         assertTrue(sale.commit().succeeded());
-        var refused = sale.commit();
-        assertFalse(refused.succeeded());
-        assertEquals(11, refused.got(0).first().orElseThrow().asLong());
+        var rejected = sale.commit();
+        assertFalse(rejected.succeeded());
+        assertEquals(11, rejected.getResult(0).first().orElseThrow().asLong());
     }
 
     @Test
-    void conditions_hold_for_what_they_say() {
+    void conditions_evaluateAsDocumented() {
         store.put("c/1", "x");
-        var item = store.get("c/1").orElseThrow();
+        var keyValue = store.get("c/1").orElseThrow();
         var one = key("c/1");
         for (var holds : new Condition[] {
             one.exists(),
             one.hasValue("x"),
             one.hasVersion(1),
             one.hasLease(0),
-            one.hasCreateRevision(item.createRevision()),
-            one.isOlderThan(item.modRevision() + 1),
+            one.hasCreateRevision(keyValue.createRevision()),
+            one.isOlderThan(keyValue.modRevision() + 1),
             one.hasValue("y").not(),
             key("c/none").isAbsent(),
             prefix("c/none/").isAbsent()
@@ -62,42 +62,42 @@ class StoreTest extends ServerTest {
     }
 
     @Test
-    void a_copy_is_of_one_revision_however_long_it_is() {
+    void getAllOverSeveralPages_returnsEveryKey() {
         for (int i = 0; i < 30; i++) {
             var puts = new Op[100];
             for (int j = 0; j < 100; j++) puts[j] = put("copy/%04d".formatted(i * 100 + j), "v");
             store.when().then(puts).commit();
         }
-        var copy = store.copy(prefix("copy/"));
-        assertEquals(3000, copy.items().size());
-        assertEquals("copy/2999", copy.items().getLast().key().toString());
+        var snapshot = store.getAll(prefix("copy/"));
+        assertEquals(3000, snapshot.keyValues().size());
+        assertEquals("copy/2999", snapshot.keyValues().getLast().key().toString());
         var some = store.get(get(prefix("copy/")).limit(7));
-        assertEquals(7, some.items().size());
-        assertTrue(some.isPartial());
+        assertEquals(7, some.keyValues().size());
+        assertTrue(some.hasMore());
         assertEquals(3000, store.delete(delete(prefix("copy/"))).count());
     }
 
     @Test
-    void a_compacted_revision_is_refused_with_the_oldest_that_is_left() {
+    void readAtCompactedRevision_reportsCompactRevision() {
         long old = store.put("d", "1");
         store.put("d", "2");
         long kept = store.put("d", "3");
         store.compact(kept);
-        var refused = assertThrows(CompactedException.class, () -> store.get(get("d").at(old)));
-        assertEquals(kept, refused.revision());
-        assertTrue(refused.getStackTrace()[1].getClassName().startsWith("io.actd.client.Store"));
+        var rejected = assertThrows(CompactedException.class, () -> store.get(get("d").at(old)));
+        assertEquals(kept, rejected.revision());
+        assertTrue(rejected.getStackTrace()[1].getClassName().startsWith("io.actd.client.Store"));
     }
 
     @Test
-    void refusals_come_with_the_text_and_code_of_etcd() {
-        var refused = assertThrows(StoreException.class, () -> store.put("", "x"));
-        assertEquals("etcdserver: key is not provided", refused.getMessage());
-        assertEquals("INVALID_ARGUMENT", refused.status());
+    void rejectedRequest_hasEtcdTextAndCode() {
+        var rejected = assertThrows(StoreException.class, () -> store.put("", "x"));
+        assertEquals("etcdserver: key is not provided", rejected.getMessage());
+        assertEquals("INVALID_ARGUMENT", rejected.status());
         assertThrows(LeaseNotFoundException.class, () -> store.put(new Op.Put(Bytes.of("x"), Bytes.of("x"), 7, false)));
     }
 
     @Test
-    void stages_go_on_where_they_may_block() throws Exception {
+    void dependentStages_runOnVirtualThreads() throws Exception {
         Thread caller = Thread.currentThread();
         Thread next;
         do { // A stage that is added after the response runs on the calling thread.
@@ -111,8 +111,8 @@ class StoreTest extends ServerTest {
                     .get(10, TimeUnit.SECONDS);
         } while (next == caller);
         assertTrue(next.isVirtual());
-        var refused = store.async().put("", "x").toCompletableFuture();
-        refused.handle((done, failure) -> failure)
+        var rejected = store.async().put("", "x").toCompletableFuture();
+        rejected.handle((done, failure) -> failure)
                 .thenAccept(failure -> assertEquals(StoreException.class, failure.getClass()))
                 .get(10, TimeUnit.SECONDS);
     }

@@ -25,35 +25,35 @@ import org.junit.jupiter.api.io.TempDir;
 /** Watches over a connection that fails. */
 class WatchTest extends ServerTest {
     /** Records every call of the listener. */
-    static final class Notes implements WatchListener {
+    static final class RecordingListener implements WatchListener {
         final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
         final List<Integer> sizes = new ArrayList<>();
 
         @Override
-        public void changed(List<Change> changes) {
+        public void onChange(List<Change> changes) {
             synchronized (sizes) {
                 sizes.add(changes.size());
             }
-            WatchListener.super.changed(changes);
+            WatchListener.super.onChange(changes);
         }
 
         @Override
-        public void changed(Change change) {
+        public void onChange(Change change) {
             lines.add(change.key() + "=" + change.value().map(Bytes::toString).orElse("gone"));
         }
 
         @Override
-        public void refreshed(Result.Got copy) {
-            lines.add("resync of " + copy.items().size());
+        public void onResync(Result.GetResult snapshot) {
+            lines.add("resync of " + snapshot.keyValues().size());
         }
 
         @Override
-        public void interrupted(String reason) {
+        public void onDisconnected(String reason) {
             lines.add("interrupted");
         }
 
         @Override
-        public void resumed() {
+        public void onReconnected() {
             lines.add("resumed");
         }
 
@@ -64,76 +64,76 @@ class WatchTest extends ServerTest {
     }
 
     @Test
-    void each_change_is_told_once_and_in_order_however_often_the_connection_breaks() throws Exception {
-        var notes = new Notes();
-        try (var cable = new TcpProxy(server.url());
-                var client = Store.connect(cable.url());
-                var watch = client.watch(prefix("a/"), notes)) {
+    void connectionBreaksRepeatedly_changesArriveOnceInOrder() throws Exception {
+        var listener = new RecordingListener();
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(proxy.url());
+                var watch = client.watch(prefix("a/"), listener)) {
             for (int i = 0; i < 200; i++) {
                 store.put("a/x", "" + i);
-                if (i % 40 == 20) cable.disconnect();
+                if (i % 40 == 20) proxy.disconnect();
             }
             store.delete("a/x");
-            var told = new ArrayList<String>();
-            while (told.isEmpty() || !told.getLast().equals("a/x=gone")) {
-                var line = notes.next();
-                if (!line.equals("interrupted") && !line.equals("resumed")) told.add(line);
-                assertTrue(!line.equals("nothing came"), () -> "only " + told);
+            var received = new ArrayList<String>();
+            while (received.isEmpty() || !received.getLast().equals("a/x=gone")) {
+                var line = listener.next();
+                if (!line.equals("interrupted") && !line.equals("resumed")) received.add(line);
+                assertTrue(!line.equals("nothing came"), () -> "only " + received);
             }
             var expected = new ArrayList<>(
                     IntStream.range(0, 200).mapToObj(i -> "a/x=" + i).toList());
             expected.add("a/x=gone");
-            assertEquals(expected, told);
+            assertEquals(expected, received);
         }
     }
 
     @Test
-    void a_watch_says_when_it_can_not_hear_and_hands_over_a_copy_if_history_is_gone() throws Exception {
-        var notes = new Notes();
-        try (var cable = new TcpProxy(server.url());
-                var client = Store.connect(cable.url());
-                var watch = client.watch(prefix("b/"), notes)) {
+    void compactedWhileDisconnected_watchResyncs() throws Exception {
+        var listener = new RecordingListener();
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(proxy.url());
+                var watch = client.watch(prefix("b/"), listener)) {
             store.put("b/1", "1");
-            assertEquals("b/1=1", notes.next());
-            cable.rejectConnections();
-            assertEquals("interrupted", notes.next());
+            assertEquals("b/1=1", listener.next());
+            proxy.rejectConnections();
+            assertEquals("interrupted", listener.next());
             store.put("b/2", "2");
             store.delete("b/1");
             store.compact(store.put("b/3", "3"));
-            cable.acceptConnections();
-            assertEquals("resumed", notes.next());
-            assertEquals("copy of 2", notes.next());
+            proxy.acceptConnections();
+            assertEquals("resumed", listener.next());
+            assertEquals("copy of 2", listener.next());
             store.put("b/4", "4");
-            assertEquals("b/4=4", notes.next());
+            assertEquals("b/4=4", listener.next());
         }
     }
 
     @Test
-    void a_watch_begins_anew_if_the_store_has_lost_changes(@TempDir Path dir) throws Exception {
-        var notes = new Notes();
+    void storeReplaced_watchResyncs(@TempDir Path dir) throws Exception {
+        var listener = new RecordingListener();
         try (var first = begin(dir.resolve("1"), "http://127.0.0.1:1");
                 var empty = begin(dir.resolve("2"), "http://127.0.0.1:1");
                 var other = begin(dir.resolve("3"), "http://127.0.0.1:2");
-                var cable = new TcpProxy(first.url());
-                var client = Store.connect(cable.url());
-                var watch = client.watch(prefix("f/"), notes)) {
+                var proxy = new TcpProxy(first.url());
+                var client = Store.connect(proxy.url());
+                var watch = client.watch(prefix("f/"), listener)) {
             for (int i = 0; i < 5; i++) {
                 client.put("f/1", "" + i);
-                assertEquals("f/1=" + i, notes.next());
+                assertEquals("f/1=" + i, listener.next());
             }
             for (var next : List.of(empty, other)) {
-                cable.rejectConnections();
-                assertEquals("interrupted", notes.next());
+                proxy.rejectConnections();
+                assertEquals("interrupted", listener.next());
                 try (var direct = Store.connect(next.url())) {
                     // The second store is another cluster, and its revision is higher than that of the first.
                     for (int i = 0; i < (next == other ? 20 : 1); i++) direct.put("f/2", "old");
                 }
-                cable.redirectTo(next.url());
-                cable.acceptConnections();
-                assertEquals("copy of 1", notes.next());
-                assertEquals("resumed", notes.next());
+                proxy.redirectTo(next.url());
+                proxy.acceptConnections();
+                assertEquals("copy of 1", listener.next());
+                assertEquals("resumed", listener.next());
                 client.put("f/3", "new");
-                assertEquals("f/3=new", notes.next());
+                assertEquals("f/3=new", listener.next());
             }
         }
     }
@@ -146,10 +146,10 @@ class WatchTest extends ServerTest {
     }
 
     @Test
-    void a_slow_listener_misses_nothing_and_holds_nobody_up() throws Exception {
+    void slowListener_missesNothingAndBlocksNoOtherWatch() throws Exception {
         var go = new CountDownLatch(1);
-        var slow = new Notes();
-        var quick = new Notes();
+        var slow = new RecordingListener();
+        var quick = new RecordingListener();
         int changes = 40;
         String value = "x".repeat(1 << 20);
         try (var client = Store.connect(server.url());
@@ -171,28 +171,28 @@ class WatchTest extends ServerTest {
     }
 
     @Test
-    void changes_of_a_transaction_come_together_also_if_they_are_long() throws Exception {
-        var notes = new Notes();
+    void fragmentedTransaction_arrivesAsOneBatch() throws Exception {
+        var listener = new RecordingListener();
         var puts = new Op[40];
         // Just below 1.5 MiB, the request limit. The events also contain the previous values, so the response is
         // fragmented.
         for (int i = 0; i < puts.length; i++) puts[i] = put("d/" + i, "y".repeat(32 << 10));
         store.when().then(puts).commit();
         try (var client = Store.connect(server.url());
-                var watch = client.watchWithPrevious(prefix("d/"), 0, notes)) {
+                var watch = client.watchWithPrevious(prefix("d/"), 0, listener)) {
             store.when().then(puts).commit();
-            for (int i = 0; i < puts.length; i++) assertTrue(notes.next().startsWith("d/" + i + "=y"));
-            synchronized (notes.sizes) {
-                assertEquals(List.of(puts.length), notes.sizes);
+            for (int i = 0; i < puts.length; i++) assertTrue(listener.next().startsWith("d/" + i + "=y"));
+            synchronized (listener.sizes) {
+                assertEquals(List.of(puts.length), listener.sizes);
             }
         }
     }
 
     @Test
-    void a_watch_that_no_endpoint_takes_fails_in_time() throws Exception {
+    void noEndpointReachable_watchThrowsUnavailable() throws Exception {
         var settings = Settings.of("127.0.0.1:" + Ports.free()).withTimeout(Duration.ofMillis(300));
         try (var client = Store.connect(settings)) {
-            assertThrows(StoreUnavailableException.class, () -> client.watch("e", new Notes()));
+            assertThrows(StoreUnavailableException.class, () -> client.watch("e", new RecordingListener()));
         }
     }
 }

@@ -13,18 +13,18 @@ import java.util.concurrent.locks.LockSupport;
 
 /** The cluster of a test class. It starts with an empty store and is stopped after the last test of the class. */
 public final class ActdCluster {
-    private static final Duration LEADER = Duration.ofSeconds(30);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path dir;
     private final List<ActdMember> members = new ArrayList<>();
 
-    ActdCluster(ServerLauncher servers, int size, Path dir) throws IOException {
+    ActdCluster(ServerLauncher launcher, int size, Path dir) throws IOException {
         this.dir = dir;
         var peers = new ArrayList<String>();
         for (int i = 1; i <= size; i++) peers.add("m" + i + "=http://127.0.0.1:" + Ports.free());
         for (var peer : peers) {
             var parts = peer.split("=", 2);
-            members.add(new ActdMember(servers, parts[0], parts[1], String.join(",", peers), dir));
+            members.add(new ActdMember(launcher, parts[0], parts[1], String.join(",", peers), dir));
         }
     }
 
@@ -58,9 +58,10 @@ public final class ActdCluster {
 
     /** Returns the leader, waiting up to 30 seconds for one. A partitioned member does not count. */
     public ActdMember leader() {
-        long deadline = System.nanoTime() + LEADER.toNanos();
+        long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
-            for (var member : members) if (member.leads() && (members.size() == 1 || !member.isCutOff())) return member;
+            for (var member : members)
+                if (member.isLeader() && (members.size() == 1 || !member.isPartitioned())) return member;
             LockSupport.parkNanos(1_000_000);
         }
         throw new IllegalStateException("no leader was elected");

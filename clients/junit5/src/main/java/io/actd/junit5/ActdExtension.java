@@ -11,7 +11,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /** The JUnit extension of {@link ActdTest}. */
 final class ActdExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
-    private static final Namespace OURS = Namespace.create(ActdExtension.class);
+    private static final Namespace NAMESPACE = Namespace.create(ActdExtension.class);
 
     /** A nested class without the annotation shares the cluster of its enclosing class. */
     private static boolean isNested(ExtensionContext context) {
@@ -20,7 +20,7 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
 
     private static ClusterFactory clusters(ExtensionContext context) {
         var early = EarlyStart.clusters();
-        return early != null ? early : context.getRoot().getStore(OURS).getOrComputeIfAbsent(ClusterFactory.class);
+        return early != null ? early : context.getRoot().getStore(NAMESPACE).getOrComputeIfAbsent(ClusterFactory.class);
     }
 
     @Override
@@ -30,22 +30,22 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
 
     /** Starts the cluster of a class, unless it is already running. */
     private static void start(ExtensionContext context) {
-        if (isNested(context) || context.getStore(OURS).get(context.getRequiredTestClass()) != null) return;
-        context.getStore(OURS).put(context.getRequiredTestClass(), "started");
+        if (isNested(context) || context.getStore(NAMESPACE).get(context.getRequiredTestClass()) != null) return;
+        context.getStore(NAMESPACE).put(context.getRequiredTestClass(), "started");
         var wanted = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ActdTest.class)
                 .orElseThrow();
         var cluster = clusters(context).start(wanted.members());
-        context.getStore(OURS).put(ActdCluster.class, cluster);
-        context.getStore(OURS).put(Store.class, cluster.connect());
+        context.getStore(NAMESPACE).put(ActdCluster.class, cluster);
+        context.getStore(NAMESPACE).put(Store.class, cluster.connect());
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
         if (isNested(context)) return;
-        var store = context.getStore(OURS).remove(Store.class, Store.class);
+        var store = context.getStore(NAMESPACE).remove(Store.class, Store.class);
         if (store != null) store.close();
-        var cluster = context.getStore(OURS).remove(ActdCluster.class, ActdCluster.class);
-        if (cluster != null) clusters(context).end(cluster);
+        var cluster = context.getStore(NAMESPACE).remove(ActdCluster.class, ActdCluster.class);
+        if (cluster != null) clusters(context).stop(cluster);
     }
 
     @Override
@@ -57,6 +57,6 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         start(context); // with one instance for all tests, the constructor runs before beforeAll
-        return context.getStore(OURS).get(parameter.getParameter().getType());
+        return context.getStore(NAMESPACE).get(parameter.getParameter().getType());
     }
 }

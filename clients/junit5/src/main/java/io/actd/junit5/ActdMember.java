@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /** One member of the test cluster, with methods that inject faults. */
 public final class ActdMember {
-    private final ServerLauncher servers;
+    private final ServerLauncher launcher;
     private final Map<String, String> flags;
     private final TcpProxy clients;
     private @Nullable Server server;
-    private boolean cutOff;
-    private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
+    private boolean partitioned;
+    private CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
-    ActdMember(ServerLauncher servers, String name, String peerUrl, String cluster, Path dir) throws IOException {
-        this.servers = servers;
+    ActdMember(ServerLauncher launcher, String name, String peerUrl, String cluster, Path dir) throws IOException {
+        this.launcher = launcher;
         this.clients = new TcpProxy("http://127.0.0.1:1");
         this.flags = new HashMap<>(Map.of(
                 "name",
@@ -48,21 +48,21 @@ public final class ActdMember {
         return clients.url();
     }
 
-    synchronized boolean leads() {
-        return server != null && server.leads();
+    synchronized boolean isLeader() {
+        return server != null && server.isLeader();
     }
 
-    synchronized boolean isCutOff() {
-        return cutOff;
+    synchronized boolean isPartitioned() {
+        return partitioned;
     }
 
     synchronized void start() {
-        ending.join();
-        var started = servers.start(flags);
+        stopping.join();
+        var started = launcher.start(flags);
         clients.redirectTo(started.url());
         clients.acceptConnections();
         server = started;
-        cutOff = false;
+        partitioned = false;
     }
 
     /** Kills the member: its connections break, and it notifies neither clients nor peers. */
@@ -70,10 +70,10 @@ public final class ActdMember {
         var killed = server;
         if (killed == null) return;
         server = null;
-        killed.cutOff(true);
+        killed.setPartitioned(true);
         unchecked(clients::rejectConnections);
         clients.resume();
-        ending = CompletableFuture.runAsync(
+        stopping = CompletableFuture.runAsync(
                 killed::close, task -> Thread.ofPlatform().name("actd-kill").start(task));
     }
 
@@ -88,7 +88,7 @@ public final class ActdMember {
 
     /** Pauses the member: its connections stay open, but it does not respond. */
     public synchronized void pause() {
-        cutOff();
+        partition();
         clients.pause();
     }
 
@@ -98,15 +98,15 @@ public final class ActdMember {
     }
 
     /** Partitions the member from its peers; clients can still reach it. */
-    public synchronized void cutOff() {
-        cutOff = true;
-        if (server != null) server.cutOff(true);
+    public synchronized void partition() {
+        partitioned = true;
+        if (server != null) server.setPartitioned(true);
     }
 
-    /** Reverts {@link #cutOff} and {@link #pause}. */
+    /** Reverts {@link #partition} and {@link #pause}. */
     public synchronized void heal() {
-        cutOff = false;
-        if (server != null) server.cutOff(false);
+        partitioned = false;
+        if (server != null) server.setPartitioned(false);
         clients.resume();
     }
 
@@ -118,7 +118,7 @@ public final class ActdMember {
     synchronized CompletableFuture<Void> close() {
         kill();
         unchecked(clients::close);
-        return ending;
+        return stopping;
     }
 
     private interface Io {

@@ -24,14 +24,14 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
     private static final String PREFIX = "actd-junit5-";
 
     private final Path dir;
-    private final ServerLauncher servers;
+    private final ServerLauncher launcher;
     private final Map<Integer, CompletableFuture<ActdCluster>> early = new ConcurrentHashMap<>();
-    private final Queue<CompletableFuture<Void>> endings = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<Void>> pendingStops = new ConcurrentLinkedQueue<>();
 
     ClusterFactory() throws IOException {
         deleteLeftovers(Path.of(System.getProperty("java.io.tmpdir")));
         dir = Files.createTempDirectory(PREFIX + ProcessHandle.current().pid() + "-");
-        servers = new ServerLauncher(Files.createDirectory(dir.resolve("lib")));
+        launcher = new ServerLauncher(Files.createDirectory(dir.resolve("lib")));
     }
 
     /** Starts a cluster in the background, for the next {@link #start} of that size. */
@@ -43,8 +43,8 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
 
     /** An unused cluster that serves clients. */
     ActdCluster start(int members) {
-        var begun = early.remove(members);
-        return begun == null ? startNew(members) : begun.join();
+        var started = early.remove(members);
+        return started == null ? startNew(members) : started.join();
     }
 
     private ActdCluster startNew(int members) {
@@ -55,32 +55,32 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
             started.join();
             return cluster;
         } catch (RuntimeException e) {
-            end(cluster);
+            stop(cluster);
             throw e;
         }
     }
 
     private ActdCluster create(int members) {
         try {
-            return new ActdCluster(servers, members, Files.createTempDirectory(dir, "cluster"));
+            return new ActdCluster(launcher, members, Files.createTempDirectory(dir, "cluster"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Stops a cluster and deletes its data in the background. */
-    void end(ActdCluster cluster) {
+    void stop(ActdCluster cluster) {
         var closed = cluster.members().stream().map(ActdMember::close).toArray(CompletableFuture[]::new);
-        endings.add(CompletableFuture.allOf(closed).thenRun(() -> delete(cluster.dir())));
+        pendingStops.add(CompletableFuture.allOf(closed).thenRun(() -> delete(cluster.dir())));
     }
 
     @Override
     public void close() {
-        early.values().forEach(unused -> unused.thenAccept(this::end)
+        early.values().forEach(unused -> unused.thenAccept(this::stop)
                 .exceptionally(failed -> null)
                 .join());
-        endings.forEach(CompletableFuture::join);
-        servers.close();
+        pendingStops.forEach(CompletableFuture::join);
+        launcher.close();
         delete(dir);
     }
 

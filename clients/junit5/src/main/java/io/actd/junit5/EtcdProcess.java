@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Assumptions;
 
 /** An etcd process that replaces the embedded member if {@code -Dactd.etcd=PATH} is set. */
 final class EtcdProcess implements Server {
-    private static final int PAGE_MILLIS = 1000;
+    private static final int READ_TIMEOUT_MILLIS = 1000;
 
     private final String url = "http://127.0.0.1:" + Ports.free();
     private final ExternalMember process;
-    private volatile boolean frozen;
+    private volatile boolean paused;
 
     /** Returns when it serves clients. */
     EtcdProcess(String program, Map<String, String> flags) throws IOException {
@@ -32,10 +32,10 @@ final class EtcdProcess implements Server {
             throw new IOException("etcd did not start: " + process.log().tail(30));
     }
 
-    private boolean shows(String path, String text) {
+    private boolean responseContains(String path, String text) {
         try {
             var connection = URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-            connection.setReadTimeout(PAGE_MILLIS);
+            connection.setReadTimeout(READ_TIMEOUT_MILLIS);
             try (var page = connection.getInputStream()) {
                 return new String(page.readAllBytes(), StandardCharsets.UTF_8).contains(text);
             }
@@ -50,14 +50,14 @@ final class EtcdProcess implements Server {
     }
 
     @Override
-    public boolean leads() {
-        return !frozen && shows("/metrics", "etcd_server_is_leader 1");
+    public boolean isLeader() {
+        return !paused && responseContains("/metrics", "etcd_server_is_leader 1");
     }
 
     @Override
-    public void cutOff(boolean cut) {
-        frozen = cut;
-        process.signal(cut ? "STOP" : "CONT");
+    public void setPartitioned(boolean partitioned) {
+        paused = partitioned;
+        process.signal(partitioned ? "STOP" : "CONT");
     }
 
     @Override

@@ -6,9 +6,9 @@ import java.time.Duration;
 interface Server {
     String url();
 
-    boolean leads();
+    boolean isLeader();
 
-    void cutOff(boolean cut);
+    void setPartitioned(boolean partitioned);
 
     void advanceClock(Duration time);
 

@@ -78,15 +78,15 @@ final class ServerLauncher implements AutoCloseable {
         try {
             var etcd = System.getProperty("actd.etcd");
             if (etcd != null) return new EtcdProcess(etcd, flags);
-            var host = withClasses(() -> classes.loadClass("io.actd.junit5.server.EmbeddedServer")
+            var server = withServerClassLoader(() -> classes.loadClass("io.actd.junit5.server.EmbeddedServer")
                     .getConstructor(Map.class, String.class)
                     .newInstance(flags, System.getProperty("actd.log", "ERROR")));
             return (Server) Proxy.newProxyInstance(
                     Server.class.getClassLoader(),
                     new Class<?>[] {Server.class},
-                    (proxy, method, arguments) -> withClasses(() -> host.getClass()
+                    (proxy, method, arguments) -> withServerClassLoader(() -> server.getClass()
                             .getMethod(method.getName(), method.getParameterTypes())
-                            .invoke(host, arguments)));
+                            .invoke(server, arguments)));
         } catch (ReflectiveOperationException | IOException e) {
             throw new IllegalStateException(e);
         }
@@ -97,7 +97,7 @@ final class ServerLauncher implements AutoCloseable {
     }
 
     /** Pekko finds its configuration through the thread's class loader. */
-    private Object withClasses(Work work) throws ReflectiveOperationException {
+    private Object withServerClassLoader(Work work) throws ReflectiveOperationException {
         var thread = Thread.currentThread();
         var before = thread.getContextClassLoader();
         thread.setContextClassLoader(classes);

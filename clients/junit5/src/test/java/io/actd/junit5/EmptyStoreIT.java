@@ -37,9 +37,9 @@ class EmptyStoreIT {
     @Order(2)
     static class First {
         @Test
-        void writes(Store store, ActdCluster cluster) {
+        void newClass_startsWithEmptyStore(Store store, ActdCluster cluster) {
             usedClusters.add(cluster.dir());
-            assertTrue(store.get(Op.get(Keys.all())).items().isEmpty());
+            assertTrue(store.get(Op.get(Keys.all())).keyValues().isEmpty());
             assertEquals(2, store.put("a", "1"), "the revision of the first write");
         }
     }
@@ -57,7 +57,7 @@ class EmptyStoreIT {
     static class Plain {
         @Test
         @Timeout(60)
-        void members_start_before_their_class() throws Exception {
+        void earlierClassRuns_membersAlreadyStart() throws Exception {
             assertEquals(List.of(), usedClusters);
             while ((earlyCluster = clusterWithLog()) == null) Thread.sleep(10);
         }
@@ -85,7 +85,7 @@ class EmptyStoreIT {
     }
 
     @Test
-    void each_class_begins_with_an_empty_store_and_nothing_is_left_after_the_last() throws Exception {
+    void testRun_isolatesClassesAndCleansUp() throws Exception {
         var killed = Files.createTempDirectory("actd-junit5-" + Long.MAX_VALUE + "-");
         Files.setLastModifiedTime(killed, FileTime.from(Instant.EPOCH));
         otherRuns = runDirectories();

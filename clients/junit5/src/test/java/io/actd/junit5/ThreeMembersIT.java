@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 /** Tests the faults that a test can inject. */
 @ActdTest(members = 3)
 class ThreeMembersIT {
-    private static Store only(ActdMember member) {
+    private static Store clientOf(ActdMember member) {
         return Store.connect(Settings.of(member.url()).withTimeout(Duration.ofSeconds(1)));
     }
 
     @Test
-    void data_survives_the_death_of_the_leader(ActdCluster cluster, Store store) {
+    void leaderKilled_dataSurvives(ActdCluster cluster, Store store) {
         store.put("order/1", "open");
         var leader = cluster.leader();
         leader.kill();
@@ -30,17 +30,17 @@ class ThreeMembersIT {
         assertNotSame(leader, cluster.leader());
         store.put("order/2", "new");
         leader.restart();
-        try (var back = only(leader)) {
+        try (var back = clientOf(leader)) {
             assertEquals("new", await(back, "order/2"));
         }
     }
 
     @Test
-    void leases_end_when_the_clock_advances(ActdCluster cluster, Store store) {
+    void clockAdvanced_leasesExpire(ActdCluster cluster, Store store) {
         try (var hour = store.session(Duration.ofHours(1));
                 var day = store.session(Duration.ofDays(1))) {
-            store.put(Op.put("hour", "x").during(hour));
-            store.put(Op.put("day", "x").during(day));
+            store.put(Op.put("hour", "x").withSession(hour));
+            store.put(Op.put("day", "x").withSession(day));
             cluster.advanceClock(Duration.ofHours(2));
             assertTrue(store.get("hour").isEmpty());
             assertTrue(store.get("day").isPresent());
@@ -51,7 +51,7 @@ class ThreeMembersIT {
     @Nested
     class Restart {
         @Test
-        void data_survives_the_death_of_all(ActdCluster cluster, Store store) {
+        void clusterRestarted_dataSurvives(ActdCluster cluster, Store store) {
             store.put("d", "1");
             cluster.restart();
             assertEquals(3, cluster.members().size());
@@ -71,10 +71,10 @@ class ThreeMembersIT {
     }
 
     @Test
-    void a_paused_member_answers_later(ActdCluster cluster, Store store) {
+    void pausedMember_respondsAfterResume(ActdCluster cluster, Store store) {
         store.put("a", "1");
         var member = cluster.leader();
-        try (var client = only(member)) {
+        try (var client = clientOf(member)) {
             await(client, "a");
             member.pause();
             assertThrows(StoreException.class, () -> client.get("a"));
@@ -86,13 +86,14 @@ class ThreeMembersIT {
     }
 
     @Test
-    void a_member_that_is_cut_off_serves_only_what_it_has(ActdCluster cluster, Store store) {
+    void partitionedMember_failsWritesAndCatchesUpAfterHeal(ActdCluster cluster, Store store) {
         store.put("b", "1");
         var member = cluster.leader();
-        member.cutOff();
-        try (var client = only(member)) {
+        member.partition();
+        try (var client = clientOf(member)) {
             assertThrows(StoreException.class, () -> client.put("c", "in doubt"));
-            assertEquals("1", store.get("b").orElseThrow().asString()); // fails over to a member that is not partitioned
+            assertEquals(
+                    "1", store.get("b").orElseThrow().asString()); // fails over to a member that is not partitioned
             store.put("b", "2");
             member.heal();
             assertEquals("2", await(client, "b"));

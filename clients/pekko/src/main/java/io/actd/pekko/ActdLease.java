@@ -42,7 +42,7 @@ public final class ActdLease extends Lease {
     private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
 
     /** @param ended completed when this acquisition is released or lost */
-    private record Held(
+    private record Acquisition(
             Session session, String value, Consumer<Optional<Throwable>> lost, CompletableFuture<Done> ended) {}
 
     private final LeaseSettings settings;
@@ -65,7 +65,7 @@ public final class ActdLease extends Lease {
     /** The resolver calls {@link #checkLease} when it decides, and may ask for the lease seconds later. */
     private volatile Set<String> sideAtDecision = Set.of();
 
-    private volatile @Nullable Held held;
+    private volatile @Nullable Acquisition held;
     private CompletionStage<?> last = CompletableFuture.completedStage(null); // guarded by this
 
     /** Called by Pekko. */
@@ -105,24 +105,25 @@ public final class ActdLease extends Lease {
         return inOrder(() -> {
             synchronized (this) {
                 var now = held;
-                if (now != null && now.session.isHeld()) {
-                    held = new Held(now.session, now.value, lost, now.ended);
+                if (now != null && now.session.isAlive()) {
+                    held = new Acquisition(now.session, now.value, lost, now.ended);
                     return CompletableFuture.completedStage(confirm(true));
                 }
                 forget();
             }
             long deadline = System.nanoTime() + timeout.toNanos();
-            return (resolver == null ? take(lost, deadline) : takeOrBorrow(resolver.side(), lost, deadline))
+            return (resolver == null ? tryAcquire(lost, deadline) : acquireOrBorrow(resolver.side(), lost, deadline))
                     .thenApply(this::confirm);
         });
     }
 
-    private CompletionStage<Boolean> takeOrBorrow(Set<String> side, Consumer<Optional<Throwable>> lost, long deadline) {
+    private CompletionStage<Boolean> acquireOrBorrow(
+            Set<String> side, Consumer<Optional<Throwable>> lost, long deadline) {
         side.retainAll(sideAtDecision);
         side.add(settings.ownerName());
         Predicate<KeyValue> ours = found -> side.contains(owner(found.asString()));
         return read(loan, deadline)
-                .thenCompose(lent -> lent.stream().allMatch(ours) ? take(lost, deadline) : NO)
+                .thenCompose(lent -> lent.stream().allMatch(ours) ? tryAcquire(lost, deadline) : NO)
                 .thenCompose(taken -> taken
                         ? CompletableFuture.completedStage(true)
                         : read(key, deadline).thenCompose(owned -> owned.filter(ours)
@@ -138,11 +139,11 @@ public final class ActdLease extends Lease {
                 .thenCompose(session -> store.store()
                         .async()
                         .when(Keys.key(key).hasModRevision(owned.modRevision()))
-                        .then(Op.put(loan, value).during(session))
-                        .repeatable()
-                        .within(left(deadline))
+                        .then(Op.put(loan, value).withSession(session))
+                        .idempotent()
+                        .withTimeout(remaining(deadline))
                         .commit())
-                .thenApply(Result.Committed::succeeded);
+                .thenApply(Result.TxnResult::succeeded);
     }
 
     private CompletionStage<Optional<KeyValue>> read(String name, long deadline) {
@@ -150,12 +151,12 @@ public final class ActdLease extends Lease {
                 .async()
                 .when()
                 .then(Op.get(name))
-                .within(left(deadline))
+                .withTimeout(remaining(deadline))
                 .commit()
-                .thenApply(seen -> seen.got(0).first());
+                .thenApply(seen -> seen.getResult(0).first());
     }
 
-    private static Duration left(long deadline) {
+    private static Duration remaining(long deadline) {
         return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     }
 
@@ -163,35 +164,35 @@ public final class ActdLease extends Lease {
      * Acquires the lease if it is free. If the store responds after the timeout, the lease is released again, because
      * the caller has already seen a failure.
      */
-    private CompletionStage<Boolean> take(Consumer<Optional<Throwable>> lost, long deadline) {
-        var answer = new CompletableFuture<Boolean>();
+    private CompletionStage<Boolean> tryAcquire(Consumer<Optional<Throwable>> lost, long deadline) {
+        var response = new CompletableFuture<Boolean>();
         var decided = new AtomicBoolean(); // by the store or by the time-out
         var value = newValue();
         store.session()
                 .thenCompose(session -> put(session, value, null, deadline).thenAccept(taken -> {
                     if (!taken) {
-                        answer.complete(false);
+                        response.complete(false);
                     } else if (decided.getAndSet(true)) {
-                        giveBack(session, key, value);
+                        deleteWithRetries(session, key, value);
                     } else {
-                        var mine = new Held(session, value, lost, new CompletableFuture<>());
-                        held = mine;
-                        answer.complete(true);
-                        follow(mine);
+                        var acquisition = new Acquisition(session, value, lost, new CompletableFuture<>());
+                        held = acquisition;
+                        response.complete(true);
+                        follow(acquisition);
                     }
                 }))
                 .exceptionally(failure -> {
-                    answer.completeExceptionally(new LeaseException(key + ": " + failure));
-                    store.session().thenAccept(session -> giveBack(session, key, value));
+                    response.completeExceptionally(new LeaseException(key + ": " + failure));
+                    store.session().thenAccept(session -> deleteWithRetries(session, key, value));
                     return null;
                 });
-        CompletableFuture.delayedExecutor(left(deadline).toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(remaining(deadline).toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> {
                     if (!decided.getAndSet(true))
-                        answer.completeExceptionally(
+                        response.completeExceptionally(
                                 new LeaseTimeoutException(key + ": the store did not respond within " + timeout));
                 });
-        return answer;
+        return response;
     }
 
     /** @param old the key that this owner wrote before it was restarted, to be replaced; null if there is none */
@@ -200,17 +201,18 @@ public final class ActdLease extends Lease {
         return store.store()
                 .async()
                 .when(free)
-                .then(Op.put(key, value).during(session))
+                .then(Op.put(key, value).withSession(session))
                 .otherwise(Op.get(key))
-                .repeatable()
-                .within(left(deadline))
+                .idempotent()
+                .withTimeout(remaining(deadline))
                 .commit()
                 .thenCompose(done -> {
                     if (done.succeeded()) return CompletableFuture.completedStage(true);
-                    var found = done.got(0).first();
+                    var found = done.getResult(0).first();
                     if (found.isEmpty()) return put(session, value, null, deadline); // free by now
                     var other = found.get().asString();
-                    if (other.equals(value)) return CompletableFuture.completedStage(true); // the first response was lost
+                    if (other.equals(value))
+                        return CompletableFuture.completedStage(true); // the first response was lost
                     return owner(other).equals(settings.ownerName())
                             ? put(session, value, found.get(), deadline)
                             : CompletableFuture.completedStage(false);
@@ -222,48 +224,49 @@ public final class ActdLease extends Lease {
     }
 
     private static String owner(String value) {
-        int end = value.indexOf('\n');
-        return end < 0 ? value : value.substring(0, end);
+        int close = value.indexOf('\n');
+        return close < 0 ? value : value.substring(0, close);
     }
 
     /**
      * Calls the callback when the lease is lost: with the session, or because the key was deleted or taken by another process.
      */
-    private void follow(Held mine) {
+    private void follow(Acquisition acquisition) {
         Consumer<Session.State> onState = state -> {
-            if (state == Session.State.LOST) lose(mine, "the session with the store is lost");
+            if (state == Session.State.LOST) onLost(acquisition, "the session with the store is lost");
         };
-        mine.ended.thenRun(mine.session.onChange(onState)::close);
-        onState.accept(mine.session.state());
-        watchKey(mine);
+        acquisition.ended.thenRun(acquisition.session.onChange(onState)::close);
+        onState.accept(acquisition.session.state());
+        watchKey(acquisition);
     }
 
-    private void watchKey(Held mine) {
-        if (mine.ended.isDone()) return;
+    private void watchKey(Acquisition acquisition) {
+        if (acquisition.ended.isDone()) return;
         var listener = new WatchListener() {
             @Override
-            public void changed(Change change) {
-                if (change.value().filter(Bytes.of(mine.value)::equals).isEmpty()) lose(mine, "its key was deleted or overwritten");
+            public void onChange(Change change) {
+                if (change.value().filter(Bytes.of(acquisition.value)::equals).isEmpty())
+                    onLost(acquisition, "its key was deleted or overwritten");
             }
 
             @Override
-            public void refreshed(Result.Got copy) {
-                if (copy.items().isEmpty()) lose(mine, "its key was deleted or overwritten");
-                else WatchListener.super.refreshed(copy);
+            public void onResync(Result.GetResult snapshot) {
+                if (snapshot.keyValues().isEmpty()) onLost(acquisition, "its key was deleted or overwritten");
+                else WatchListener.super.onResync(snapshot);
             }
 
             @Override
-            public void failed(StoreException cause) {
-                lose(mine, String.valueOf(cause.getMessage()));
+            public void onError(StoreException cause) {
+                onLost(acquisition, String.valueOf(cause.getMessage()));
             }
         };
         var following = store.store().async().get(Op.get(key)).thenCompose(now -> {
-            listener.refreshed(now);
+            listener.onResync(now);
             return store.store().async().watch(Keys.key(key), now.revision() + 1, listener);
         });
         following.whenComplete((watch, failure) -> {
-            if (failure == null) mine.ended.thenRun(watch::close);
-            else retry(() -> watchKey(mine));
+            if (failure == null) acquisition.ended.thenRun(watch::close);
+            else retry(() -> watchKey(acquisition));
         });
     }
 
@@ -271,14 +274,14 @@ public final class ActdLease extends Lease {
         CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(work);
     }
 
-    private void lose(Held mine, String reason) {
+    private void onLost(Acquisition acquisition, String reason) {
         synchronized (this) {
             var now = held;
-            if (now == null || !now.value.equals(mine.value)) return;
-            mine = now; // a later acquire may have set another callback
+            if (now == null || !now.value.equals(acquisition.value)) return;
+            acquisition = now; // a later acquire may have set another callback
             forget();
         }
-        mine.lost.accept(Optional.of(new LeaseException(key + ": " + reason)));
+        acquisition.lost.accept(Optional.of(new LeaseException(key + ": " + reason)));
     }
 
     private synchronized void forget() {
@@ -287,21 +290,21 @@ public final class ActdLease extends Lease {
         if (last != null) last.ended.complete(Done.getInstance());
     }
 
-    private CompletionStage<Result.Committed> delete(String name, String value) {
+    private CompletionStage<Result.TxnResult> delete(String name, String value) {
         return store.store()
                 .async()
                 .when(Keys.key(name).hasValue(value))
                 .then(Op.delete(name))
-                .repeatable()
-                .within(timeout)
+                .idempotent()
+                .withTimeout(timeout)
                 .commit();
     }
 
     /** Deletes the key, retrying until it succeeds or the session is lost, which also deletes the key. */
-    private void giveBack(Session session, String name, String value) {
-        if (!session.isHeld()) return;
+    private void deleteWithRetries(Session session, String name, String value) {
+        if (!session.isAlive()) return;
         delete(name, value).exceptionally(failure -> {
-            retry(() -> giveBack(session, name, value));
+            retry(() -> deleteWithRetries(session, name, value));
             return null;
         });
     }
@@ -309,21 +312,22 @@ public final class ActdLease extends Lease {
     @Override
     public CompletionStage<Boolean> release() {
         return inOrder(() -> {
-            Held mine;
+            Acquisition acquisition;
             synchronized (this) {
-                mine = held;
+                acquisition = held;
                 // The resolver asks again every second.
                 if (resolver != null
-                        && (mine != null || borrowed != null)
-                        && System.nanoTime() - confirmedNanos < resolver.keep().toNanos()) return NO;
+                        && (acquisition != null || borrowed != null)
+                        && System.nanoTime() - confirmedNanos
+                                < resolver.retention().toNanos()) return NO;
                 var lent = borrowed;
-                if (lent != null) store.session().thenAccept(session -> giveBack(session, loan, lent));
+                if (lent != null) store.session().thenAccept(session -> deleteWithRetries(session, loan, lent));
                 borrowed = null;
                 forget();
             }
-            if (mine == null) return CompletableFuture.completedStage(true);
-            return delete(key, mine.value).thenApply(done -> true).exceptionallyCompose(failure -> {
-                giveBack(mine.session, key, mine.value);
+            if (acquisition == null) return CompletableFuture.completedStage(true);
+            return delete(key, acquisition.value).thenApply(done -> true).exceptionallyCompose(failure -> {
+                deleteWithRetries(acquisition.session, key, acquisition.value);
                 return CompletableFuture.failedStage(new LeaseException(key + ": " + failure));
             });
         });
@@ -333,6 +337,6 @@ public final class ActdLease extends Lease {
     public synchronized boolean checkLease() {
         if (resolver != null) sideAtDecision = resolver.side();
         var now = held;
-        return confirm(now != null && now.session.isHeld());
+        return confirm(now != null && now.session.isAlive());
     }
 }

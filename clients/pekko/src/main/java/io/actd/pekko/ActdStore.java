@@ -30,7 +30,7 @@ public final class ActdStore implements Extension {
      * Short, so that a second endpoint is tried soon: with a late response, the larger side of a split could lose
      * against the smaller.
      */
-    private static final Duration PATIENCE = Duration.ofMillis(300);
+    private static final Duration HEDGE_DELAY = Duration.ofMillis(300);
 
     private static final Id ID = new Id();
 
@@ -57,18 +57,21 @@ public final class ActdStore implements Extension {
         var config = system.settings().config().getConfig("actd");
         this.prefix = config.getString("prefix");
         this.sessionTimeout = config.getDuration("session-timeout");
-        if (sessionTimeout.toSeconds() < 1) throw wrong("session-timeout", "it must be at least a second", "15s");
+        if (sessionTimeout.toSeconds() < 1)
+            throw invalidSetting("session-timeout", "it must be at least a second", "15s");
         this.store = connect(config);
         this.log = Logging.getLogger(system, ActdStore.class);
         CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "actd", this::end);
+                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "actd", this::close);
         system.registerOnTermination(store::close);
         // Opens a session now to log configuration errors early: lease-majority
         // first needs the store when the network has split.
         session().whenComplete((opened, failure) -> {
             if (failure != null)
                 log.error(
-                        "failed to open a session with the store at {}: {}", store.settings().endpoints(), failure);
+                        "failed to open a session with the store at {}: {}",
+                        store.settings().endpoints(),
+                        failure);
         });
     }
 
@@ -78,14 +81,15 @@ public final class ActdStore implements Extension {
     }
 
     private static Store connect(Config config) {
-        var settings = endpoints(config).withPatience(PATIENCE);
+        var settings = endpoints(config).withHedgeDelay(HEDGE_DELAY);
         if (!config.getString("user").isEmpty())
             settings = settings.withLogin(config.getString("user"), config.getString("password"));
         try {
             return Store.connect(settings.withTls(
                     new Tls(file(config, "tls.trusted-ca"), file(config, "tls.certificate"), file(config, "tls.key"))));
         } catch (IllegalArgumentException e) {
-            throw wrong("tls", e.getMessage(), "{ trusted-ca = ca.crt, certificate = shop.crt, key = shop.key }");
+            throw invalidSetting(
+                    "tls", e.getMessage(), "{ trusted-ca = ca.crt, certificate = shop.crt, key = shop.key }");
         }
     }
 
@@ -93,11 +97,11 @@ public final class ActdStore implements Extension {
         try {
             return Settings.of(String.join(",", config.getStringList("endpoints")));
         } catch (IllegalArgumentException | ConfigException.WrongType e) {
-            throw wrong("endpoints", e.getMessage(), "[\"http://10.0.0.1:2379\"]");
+            throw invalidSetting("endpoints", e.getMessage(), "[\"http://10.0.0.1:2379\"]");
         }
     }
 
-    private static ConfigException wrong(String setting, @Nullable String why, String example) {
+    private static ConfigException invalidSetting(String setting, @Nullable String why, String example) {
         return new ConfigException.BadValue(
                 "actd." + setting, why + "; for example: actd." + setting + " = " + example);
     }
@@ -127,7 +131,7 @@ public final class ActdStore implements Extension {
         var last = session;
         boolean usable = last != null
                 && (!last.isDone()
-                        || (!last.isCompletedExceptionally() && last.join().isHeld()));
+                        || (!last.isCompletedExceptionally() && last.join().isAlive()));
         if (last == null || !usable) {
             last = store.async().session(sessionTimeout).toCompletableFuture();
             session = last;
@@ -135,8 +139,8 @@ public final class ActdStore implements Extension {
         return last;
     }
 
-    private synchronized CompletionStage<Done> end() {
+    private synchronized CompletionStage<Done> close() {
         if (session == null) return CompletableFuture.completedFuture(Done.getInstance());
-        return session.thenCompose(Session::end).handle((done, failure) -> Done.getInstance());
+        return session.thenCompose(Session::revoke).handle((done, failure) -> Done.getInstance());
     }
 }

@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinTask {
     /** The reason for a shutdown when this node's cluster is no longer the one that the store knows. */
-    record AnotherCluster(String name) implements CoordinatedShutdown.Reason {}
+    record ClusterReplaced(String name) implements CoordinatedShutdown.Reason {}
 
-    private static final Duration COMEBACK = Duration.ofSeconds(5);
-    private static final Duration LET_IN = Duration.ofSeconds(5);
-    private static final Duration COMPLAINT = Duration.ofSeconds(10);
-    private static final long PAUSE_MILLIS = 300;
+    private static final Duration RECONNECT_GRACE_PERIOD = Duration.ofSeconds(5);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+    private static final long RETRY_DELAY_MILLIS = 300;
 
     private final ActorSystem system;
     private final Cluster cluster;
@@ -50,17 +50,17 @@ final class JoinTask {
     private final String self;
     private final LoggingAdapter log;
     /** The id of this process, which distinguishes it from an earlier process at the same address. */
-    private final String me = UUID.randomUUID().toString();
+    private final String processId = UUID.randomUUID().toString();
 
     private final CountDownLatch up = new CountDownLatch(1);
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final CountDownLatch stopped = new CountDownLatch(1);
     private final CompletableFuture<Done> joined = new CompletableFuture<>();
     private final Thread thread;
 
     private volatile @Nullable Session session;
     private volatile @Nullable String clusterId;
     private long emptySince;
-    private long complained = System.nanoTime();
+    private long lastWarningNanos = System.nanoTime();
 
     JoinTask(ActorSystem system, Cluster cluster, ActdStore store, String name) {
         this.system = system;
@@ -86,16 +86,16 @@ final class JoinTask {
 
     private void run() {
         try {
-            while (!me.equals(clusterId) && !isAdmitted()) {
+            while (!processId.equals(clusterId) && !isAdmitted()) {
                 try {
-                    enter();
+                    tryJoin();
                 } catch (StoreException e) {
                     emptySince = 0;
-                    complain(e);
-                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                    warnRateLimited(e);
+                    TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
                 }
             }
-            stay();
+            keepRegistered();
         } catch (InterruptedException e) {
             // the actor system is terminating
         }
@@ -106,68 +106,68 @@ final class JoinTask {
         return up.getCount() == 0 || cluster.selfMember().status() != MemberStatus.removed();
     }
 
-    private void complain(StoreException e) {
-        if (System.nanoTime() - complained < COMPLAINT.toNanos()) return;
-        complained = System.nanoTime();
+    private void warnRateLimited(StoreException e) {
+        if (System.nanoTime() - lastWarningNanos < WARNING_INTERVAL.toNanos()) return;
+        lastWarningNanos = System.nanoTime();
         log.warning("cannot join cluster {} while the store is unreachable: {}", name, e.getMessage());
     }
 
     private Session session() {
         var now = session;
-        if (now != null && now.isHeld()) return now;
+        if (now != null && now.isAlive()) return now;
         now = store.store().session(store.sessionTimeout());
         session = now;
         return now;
     }
 
     /** Makes one attempt to bootstrap or join the cluster. */
-    private void enter() throws InterruptedException {
+    private void tryJoin() throws InterruptedException {
         var all = Keys.prefix(nodes);
         var seen = store.store().when().then(Op.get(id), Op.get(all)).commit();
-        var known = seen.got(0).first();
+        var known = seen.getResult(0).first();
         var others = new ArrayList<KeyValue>();
-        for (var node : seen.got(1).items()) {
+        for (var node : seen.getResult(1).keyValues()) {
             if (!node.key().toString().equals(nodes + self)) others.add(node);
-            else if (!node.asString().equals(me)) forget(node);
+            else if (!node.asString().equals(processId)) deleteStaleKey(node);
         }
         if (isAdmitted()) return; // admitted in the meantime, to the cluster whose ID it has read
-        if (known.isPresent() && known.get().asString().equals(me)) {
-            found(); // an earlier attempt succeeded, but the response was lost
+        if (known.isPresent() && known.get().asString().equals(processId)) {
+            bootstrap(); // an earlier attempt succeeded, but the response was lost
         } else if (!others.isEmpty() && known.isPresent()) {
             emptySince = 0;
             clusterId = known.get().asString();
             join(others);
-        } else if (!others.isEmpty() || (known.isPresent() && !isDeserted())) {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } else if (!others.isEmpty() || (known.isPresent() && !isAbandoned())) {
+            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
         } else {
             long revision = known.map(KeyValue::modRevision).orElse(0L);
-            var founded = store.store()
+            var bootstrapped = store.store()
                     .when(all.isAbsent(), Keys.key(id).hasModRevision(revision))
-                    .then(Op.put(id, me), Op.put(nodes + self, me).during(session()))
-                    .repeatable()
+                    .then(Op.put(id, processId), Op.put(nodes + self, processId).withSession(session()))
+                    .idempotent()
                     .commit();
-            if (founded.succeeded()) found();
+            if (bootstrapped.succeeded()) bootstrap();
         }
     }
 
     /** Deletes the key of an earlier process at this address. It is dead, because this process has its port. */
-    private void forget(KeyValue node) {
+    private void deleteStaleKey(KeyValue node) {
         store.store()
                 .when(Keys.key(node.key()).hasModRevision(node.modRevision()))
                 .then(Op.delete(Keys.key(node.key())))
-                .repeatable()
+                .idempotent()
                 .commit();
     }
 
-    private boolean isDeserted() {
+    private boolean isAbandoned() {
         long now = System.nanoTime();
         if (emptySince == 0) emptySince = now;
-        return now - emptySince > COMEBACK.toNanos();
+        return now - emptySince > RECONNECT_GRACE_PERIOD.toNanos();
     }
 
-    private void found() {
+    private void bootstrap() {
         log.info("bootstrapping cluster {}", name);
-        clusterId = me;
+        clusterId = processId;
         cluster.join(cluster.selfAddress());
     }
 
@@ -177,49 +177,50 @@ final class JoinTask {
                 .toList();
         log.info("joining cluster {} at {}", name, addresses);
         cluster.joinSeedNodes(addresses);
-        up.await(LET_IN.toMillis(), TimeUnit.MILLISECONDS);
+        up.await(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Keeps this node's key registered, so that other nodes find the cluster. */
-    private void stay() throws InterruptedException {
-        while (ended.getCount() > 0) {
+    private void keepRegistered() throws InterruptedException {
+        while (stopped.getCount() > 0) {
             try {
                 var current = session();
                 var own = String.valueOf(clusterId);
-                var shown = store.store()
+                var registered = store.store()
                         .when(Keys.key(id).hasValue(own))
-                        .then(Op.put(nodes + self, me).during(current))
+                        .then(Op.put(nodes + self, processId).withSession(current))
                         .otherwise(Op.get(id))
-                        .repeatable()
+                        .idempotent()
                         .commit();
-                if (!shown.succeeded() && shown.got(0).items().isEmpty()) {
+                if (!registered.succeeded()
+                        && registered.getResult(0).keyValues().isEmpty()) {
                     // A leaving node wrongly assumed that it was the last one, or the store has lost its data.
                     store.store()
                             .when(Keys.key(id).isAbsent())
                             .then(Op.put(id, own))
-                            .repeatable()
+                            .idempotent()
                             .commit();
                     continue;
                 }
-                if (!shown.succeeded()) {
+                if (!registered.succeeded()) {
                     log.error(
                             "shutting down: another cluster {} was bootstrapped while this node could not reach the store",
                             name);
-                    CoordinatedShutdown.get(system).run(new AnotherCluster(name));
+                    CoordinatedShutdown.get(system).run(new ClusterReplaced(name));
                     return;
                 }
                 var lost = new CountDownLatch(1);
                 current.lost().thenRun(lost::countDown);
                 lost.await();
             } catch (StoreException e) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
             }
         }
     }
 
     /** Deletes this node's key. The last node also deletes the cluster's id, so that the next start need not wait. */
     private CompletionStage<Done> leave() {
-        ended.countDown();
+        stopped.countDown();
         thread.interrupt();
         return CompletableFuture.runAsync(
                         () -> {
@@ -230,7 +231,7 @@ final class JoinTask {
                                             Keys.prefix(nodes).isAbsent(),
                                             Keys.key(id).hasValue(String.valueOf(clusterId)))
                                     .then(Op.delete(id))
-                                    .repeatable()
+                                    .idempotent()
                                     .commit();
                         },
                         Thread::startVirtualThread)

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 
 /** Registers a service of this actor system as long as the system runs. */
 public final class ServiceRegistration {
-    private static final long PAUSE_NANOS = 300_000_000;
+    private static final long RETRY_DELAY_NANOS = 300_000_000;
 
     private ServiceRegistration() {}
 
@@ -25,12 +25,12 @@ public final class ServiceRegistration {
         var store = ActdStore.get(system);
         return CompletableFuture.supplyAsync(
                 () -> {
-                    var presence = register(store, service, host + ":" + port);
+                    var ephemeralKey = register(store, service, host + ":" + port);
                     CoordinatedShutdown.get(system)
                             .addTask(
                                     CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                                     "actd " + service,
-                                    () -> end(presence));
+                                    () -> close(ephemeralKey));
                     return Done.getInstance();
                 },
                 Thread::startVirtualThread);
@@ -43,13 +43,13 @@ public final class ServiceRegistration {
                 return new ServiceRegistry(store.store(), store.sessionTimeout()).register(service, address);
             } catch (StoreUnavailableException | OutcomeUnknownException e) {
                 if (store.store().isClosed()) throw e;
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(RETRY_DELAY_NANOS);
             }
         }
     }
 
-    private static CompletionStage<Done> end(EphemeralKey presence) {
-        return CompletableFuture.runAsync(presence::close, Thread::startVirtualThread)
+    private static CompletionStage<Done> close(EphemeralKey ephemeralKey) {
+        return CompletableFuture.runAsync(ephemeralKey::close, Thread::startVirtualThread)
                 .thenApply(done -> Done.getInstance());
     }
 }

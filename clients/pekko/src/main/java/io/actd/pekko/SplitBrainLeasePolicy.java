@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     the other side does. It may therefore borrow the lease for one decision.
  * </ul>
  *
- * @param keep how long the lease is retained after a decision
+ * @param retention how long the lease is retained after a decision
  */
-record SplitBrainLeasePolicy(ActorSystem system, Duration keep) {
+record SplitBrainLeasePolicy(ActorSystem system, Duration retention) {
     private static final String SETTINGS = "pekko.cluster.split-brain-resolver.lease-majority";
 
     /** Null for any other lease. */

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @ActdTest
 class ClusterJoinIT {
-    private static void end(List<ActorSystem> systems) {
+    private static void terminate(List<ActorSystem> systems) {
         systems.forEach(ActorSystem::terminate);
         for (var system : systems)
             system.getWhenTerminated().toCompletableFuture().join();
@@ -55,7 +55,7 @@ class ClusterJoinIT {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void nodes_that_start_at_once_form_one_cluster(ActdCluster store) throws Exception {
+    void concurrentStart_formsOneCluster(ActdCluster store) throws Exception {
         int nodes = 5;
         for (int round = 0; round < Integer.getInteger("join.rounds", 1); round++) {
             var systems = new ArrayList<ActorSystem>();
@@ -68,84 +68,82 @@ class ClusterJoinIT {
                 CompletableFuture.allOf(joined).get(60, TimeUnit.SECONDS);
                 for (var system : systems) await(() -> members(system) == nodes);
             } finally {
-                end(systems);
+                terminate(systems);
             }
         }
     }
 
     @Test
-    void a_cluster_that_ended_leaves_nothing_that_a_new_one_would_wait_for(ActdCluster endpoints, Store store)
-            throws Exception {
+    void lastNodeLeaves_deletesAllClusterKeys(ActdCluster endpoints, Store store) throws Exception {
         for (int i = 0; i < 2; i++) {
             var system = TestActorSystems.start(endpoints.endpoints(), "actd.join.name = again");
             ClusterJoin.cluster(system).toCompletableFuture().get(60, TimeUnit.SECONDS);
-            end(List.of(system));
+            terminate(List.of(system));
             assertEquals(
                     List.of(),
-                    store.get(Op.get(Keys.prefix("pekko/cluster/again/"))).items());
+                    store.get(Op.get(Keys.prefix("pekko/cluster/again/"))).keyValues());
         }
     }
 
     @Test
-    void a_node_that_lost_the_store_stays_unless_another_cluster_was_founded(ActdCluster cluster, Store store)
-            throws Exception {
+    void nodeReconnects_staysUnlessClusterWasReplaced(ActdCluster cluster, Store store) throws Exception {
         var id = "pekko/cluster/cut/id";
-        BooleanSupplier shown =
+        BooleanSupplier registered =
                 () -> store.get(Op.get(Keys.prefix("pekko/cluster/cut/nodes/"))).count() == 1;
-        try (var cable = new TcpProxy(cluster.endpoints())) {
+        try (var proxy = new TcpProxy(cluster.endpoints())) {
             // The node is never up, because it waits for a second one.
             var system = TestActorSystems.start(
-                    cable.url(), "actd { join.name = cut, session-timeout = 2s }, pekko.cluster.min-nr-of-members = 2");
+                    proxy.url(), "actd { join.name = cut, session-timeout = 2s }, pekko.cluster.min-nr-of-members = 2");
             try {
                 ClusterJoin.cluster(system);
                 await(() -> members(system) == 1);
                 var own = store.get(id).orElseThrow().value();
 
-                cable.pause();
-                await(() -> !shown.getAsBoolean());
+                proxy.pause();
+                await(() -> !registered.getAsBoolean());
                 store.delete(id); // as a leaving node does that sees no others
-                cable.resume();
-                await(shown);
+                proxy.resume();
+                await(registered);
                 assertEquals(own, store.get(id).orElseThrow().value());
 
-                cable.pause();
-                await(() -> !shown.getAsBoolean());
+                proxy.pause();
+                await(() -> !registered.getAsBoolean());
                 store.put(id, "another");
-                cable.resume();
+                proxy.resume();
                 system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
                 assertEquals(
-                        new JoinTask.AnotherCluster("cut"),
+                        new JoinTask.ClusterReplaced("cut"),
                         CoordinatedShutdown.get(system).getShutdownReason().orElseThrow());
             } finally {
-                end(List.of(system));
+                terminate(List.of(system));
             }
         }
     }
 
     @Test
     @Tag("soak")
-    void a_node_founds_the_cluster_after_its_founder_has_died(ActdCluster cluster, Store store) throws Exception {
-        var founder = store.session();
+    void onlyNodeDied_newNodeBootstraps(ActdCluster cluster, Store store) throws Exception {
+        var firstNode = store.session();
         store.put("pekko/cluster/dead/id", "dead");
         store.put(Op.put("pekko/cluster/dead/nodes/pekko://orders@127.0.0.1:1", "dead")
-                .during(founder));
+                .withSession(firstNode));
         var system = TestActorSystems.start(cluster.endpoints(), "actd.join.name = dead");
         try {
             var joined = ClusterJoin.cluster(system).toCompletableFuture();
             assertThrows(TimeoutException.class, () -> joined.get(2, TimeUnit.SECONDS));
-            founder.close();
+            firstNode.close();
             joined.get(60, TimeUnit.SECONDS);
         } finally {
-            end(List.of(system));
+            terminate(List.of(system));
         }
     }
 
     @Test
     @Tag("soak")
-    void while_the_store_is_away_a_new_node_waits_and_lookups_fail(ActdCluster cluster) throws Exception {
-        try (var cable = new TcpProxy(cluster.endpoints())) {
-            cable.rejectConnections();
-            var system = TestActorSystems.start(cable.url(), "actd.join.name = away, pekko.discovery.method = actd");
+    void storeUnreachable_joinWaitsAndLookupsFail(ActdCluster cluster) throws Exception {
+        try (var proxy = new TcpProxy(cluster.endpoints())) {
+            proxy.rejectConnections();
+            var system = TestActorSystems.start(proxy.url(), "actd.join.name = away, pekko.discovery.method = actd");
             try {
                 var joined = ClusterJoin.cluster(system).toCompletableFuture();
                 var registered =
@@ -153,10 +151,10 @@ class ClusterJoinIT {
                 var lookup = Discovery.get(system).discovery().lookup("away", Duration.ofSeconds(30));
                 assertThrows(ExecutionException.class, lookup.toCompletableFuture()::get);
                 assertFalse(joined.isDone());
-                cable.acceptConnections();
+                proxy.acceptConnections();
                 CompletableFuture.allOf(joined, registered).get(60, TimeUnit.SECONDS);
             } finally {
-                end(List.of(system));
+                terminate(List.of(system));
             }
         }
     }
@@ -168,30 +166,30 @@ class ClusterJoinIT {
                 "actd.endpoints = [\"http://db1:99999\"]",
                 "actd.tls = { key = alone.key }"
             })
-    void a_wrong_setting_is_named_with_an_example(String wrong, ActdCluster store) {
+    void invalidSetting_isReportedWithExample(String wrong, ActdCluster store) {
         var system = TestActorSystems.start(store.endpoints(), "pekko.actor.provider = local, " + wrong);
         try {
             var text = assertThrows(ConfigException.class, () -> ActdStore.get(system))
                     .getMessage();
             assertTrue(text.contains("for example: " + wrong.split("=")[0]), text);
         } finally {
-            end(List.of(system));
+            terminate(List.of(system));
         }
     }
 
     @Test
-    void a_cluster_needs_a_name(ActdCluster store) {
+    void emptyClusterName_isRejected(ActdCluster store) {
         var system = TestActorSystems.start(store.endpoints(), "actd.join.name = \"\"");
         try {
             var failure = assertThrows(ConfigException.class, () -> ClusterJoin.cluster(system));
             assertTrue(failure.getMessage().contains("actd.join.name = \"orders\""), failure.getMessage());
         } finally {
-            end(List.of(system));
+            terminate(List.of(system));
         }
     }
 
     @Test
-    void services_are_found_as_long_as_they_run(ActdCluster store) throws Exception {
+    void registeredService_isDiscoveredUntilShutdown(ActdCluster store) throws Exception {
         var system = TestActorSystems.start(store.endpoints(), "pekko.discovery.method = actd");
         var other = TestActorSystems.start(store.endpoints(), "");
         try {
@@ -206,7 +204,7 @@ class ClusterJoinIT {
             assertEquals(1, found.getAddresses().size());
             assertEquals("10.0.0.7", found.getAddresses().getFirst().host());
             assertEquals(8080, found.getAddresses().getFirst().getPort().orElseThrow());
-            end(List.of(other));
+            terminate(List.of(other));
             while (!discovery
                     .lookup("billing", Duration.ofSeconds(30))
                     .toCompletableFuture()
@@ -214,7 +212,7 @@ class ClusterJoinIT {
                     .getAddresses()
                     .isEmpty()) LockSupport.parkNanos(1_000_000);
         } finally {
-            end(List.of(system));
+            terminate(List.of(system));
         }
     }
 }

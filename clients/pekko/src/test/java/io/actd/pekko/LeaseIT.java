@@ -61,7 +61,7 @@ class LeaseIT {
     }
 
     @Test
-    void a_lease_has_one_owner() throws Exception {
+    void contendedLease_hasOneOwner() throws Exception {
         var first = lease(one, "a", "owner1");
         var second = lease(two, "a", "owner2");
         assertFalse(first.checkLease());
@@ -79,7 +79,7 @@ class LeaseIT {
     }
 
     @Test
-    void the_resolver_keeps_its_lease_after_each_decision(ActdCluster cluster) throws Exception {
+    void resolverDecides_leaseIsRetained(ActdCluster cluster) throws Exception {
         one.terminate();
         one = TestActorSystems.start(
                 cluster.endpoints(),
@@ -99,8 +99,7 @@ class LeaseIT {
     }
 
     @Test
-    void the_resolver_of_the_same_side_borrows_the_lease_and_keeps_other_sides_out(ActdCluster cluster)
-            throws Exception {
+    void sameSideResolver_borrowsLeaseAndExcludesOtherSides(ActdCluster cluster) throws Exception {
         one.terminate();
         var settings =
                 "actd { prefix = side, lease.lease-operation-timeout = 10s }, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
@@ -128,7 +127,7 @@ class LeaseIT {
     }
 
     @Test
-    void an_owner_that_was_restarted_has_its_lease_at_once_and_the_earlier_one_is_told() throws Exception {
+    void ownerRestarts_takesOverAndNotifiesOldInstance() throws Exception {
         var lost = new LinkedBlockingQueue<Optional<Throwable>>();
         var before = lease(one, "b", "owner");
         assertTrue(done(before.acquire(lost::add)));
@@ -138,7 +137,7 @@ class LeaseIT {
     }
 
     @Test
-    void an_owner_is_told_that_its_key_is_gone(Store store) throws Exception {
+    void leaseKeyDeleted_notifiesOwner(Store store) throws Exception {
         var lost = new LinkedBlockingQueue<Optional<Throwable>>();
         var lease = lease(one, "c", "owner");
         assertTrue(done(lease.acquire(lost::add)));
@@ -150,26 +149,26 @@ class LeaseIT {
 
     @Test
     @Tag("soak")
-    void a_lease_is_kept_over_time_and_lost_before_another_owner_gets_it(ActdCluster cluster) throws Exception {
-        try (var cable = new TcpProxy(cluster.leader().url())) {
+    void ownerDisconnected_losesLeaseBeforeNextOwnerAcquires(ActdCluster cluster) throws Exception {
+        try (var proxy = new TcpProxy(cluster.leader().url())) {
             one.terminate();
-            one = TestActorSystems.start(cable.url(), "");
+            one = TestActorSystems.start(proxy.url(), "");
             var lost = new LinkedBlockingQueue<Optional<Throwable>>();
             var lease = lease(one, "kept", "owner");
             assertTrue(done(lease.acquire(lost::add)));
             assertEquals(null, lost.poll(7, TimeUnit.SECONDS), "within more than a session's time");
             assertFalse(done(lease(two, "kept", "another").acquire()));
 
-            cable.pause();
+            proxy.pause();
             acquireSoon(lease(two, "kept", "another"));
             assertFalse(lease.checkLease());
             assertTrue(lost.poll(30, TimeUnit.SECONDS).isPresent());
-            cable.resume();
+            proxy.resume();
         }
     }
 
     @Test
-    void a_lease_is_had_while_the_leader_of_the_store_dies(ActdCluster cluster) throws Exception {
+    void storeLeaderKilled_acquireSucceeds(ActdCluster cluster) throws Exception {
         assertTrue(done(lease(one, "d", "owner").acquire()));
         cluster.leader().kill();
         assertTrue(done(lease(one, "e", "owner").acquire()));
@@ -177,19 +176,19 @@ class LeaseIT {
     }
 
     @Test
-    void a_store_that_answers_late_gives_no_lease(ActdCluster cluster) throws Exception {
-        var hasty = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 1s");
+    void lateResponse_failsAcquireAndFreesLease(ActdCluster cluster) throws Exception {
+        var shortTimeout = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 1s");
         try {
-            acquireSoon(lease(hasty, "f", "owner"));
+            acquireSoon(lease(shortTimeout, "f", "owner"));
             cluster.members().forEach(member -> member.pause());
-            var late = lease(hasty, "g", "owner");
+            var late = lease(shortTimeout, "g", "owner");
             var failure = assertThrows(ExecutionException.class, () -> done(late.acquire()));
             assertTrue(failure.getCause() instanceof LeaseException);
             cluster.members().forEach(member -> member.resume());
             assertFalse(late.checkLease());
             acquireSoon(lease(two, "g", "another"));
         } finally {
-            hasty.terminate();
+            shortTimeout.terminate();
         }
     }
 }

@@ -33,28 +33,28 @@ import org.junit.jupiter.api.Timeout;
 @ActdTest(members = 3)
 @Tag("soak")
 class SplitBrainIT {
-    private static final int ROUNDS = Blow.values().length * Integer.getInteger("stories.scale", 1);
+    private static final int ROUNDS = Fault.values().length * Integer.getInteger("stories.scale", 1);
     private static final long SEED = Long.getLong("stories.seed", 1);
     /** The limit that docs/reference/pekko.md states: stable-after plus session-timeout plus 5 s. */
-    private static final Duration BACK = Duration.ofSeconds(3 + 5 + 5);
+    private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(3 + 5 + 5);
     /** A busy host detects a lost node later. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
     /** The time in which a node had the singleton, in nanoseconds. */
-    private record Term(long from, long until) {}
+    private record SingletonPeriod(long from, long until) {}
 
     private final List<Node> nodes = new ArrayList<>();
-    private final List<Term> terms = new ArrayList<>();
+    private final List<SingletonPeriod> periods = new ArrayList<>();
 
     /** The fault of a round. */
-    private enum Blow {
+    private enum Fault {
         SPLIT,
         KILLED_NODE,
         KILLED_MEMBER,
         SPLIT_AND_KILLED_MEMBER,
-        SPLIT_AND_FROZEN_MEMBER,
+        SPLIT_AND_PAUSED_MEMBER,
         EACH_NODE_ALONE,
         ONE_BROKEN_LINK
     }
@@ -62,13 +62,13 @@ class SplitBrainIT {
     /** A process with its output. The test object is the lock, and is notified of each change. */
     private final class Node {
         final Process process;
-        final PrintStream orders;
-        final List<String> said = new ArrayList<>();
+        final PrintStream stdin;
+        final List<String> output = new ArrayList<>();
 
         @Nullable
         String address;
         /** How often its actor system has terminated. */
-        int ends;
+        int terminations;
         /** The time at which it got the singleton; 0 if it does not have it. */
         long since;
 
@@ -85,92 +85,92 @@ class SplitBrainIT {
                             endpoints)
                     .redirectErrorStream(true)
                     .start();
-            orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
+            stdin = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
             Thread.ofVirtual().start(this::read);
         }
 
         private void read() {
             try (var out =
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                out.lines().forEach(this::hear);
+                out.lines().forEach(this::onLine);
             } catch (IOException | UncheckedIOException e) {
                 // killed
             }
         }
 
-        private void hear(String line) {
+        private void onLine(String line) {
             synchronized (SplitBrainIT.this) {
-                said.add(line);
-                if (!line.startsWith(SplitBrainNode.MARK)) return;
+                output.add(line);
+                if (!line.startsWith(SplitBrainNode.EVENT_PREFIX)) return;
                 var words = line.split(" ", 4);
                 long time = Long.parseLong(words[1]);
                 switch (words[2]) {
                     case "up" -> address = words[3];
                     case "down" -> {
                         address = null;
-                        ends++;
+                        terminations++;
                     }
                     case "begins" -> since = time;
-                    case "ends" -> loses(time);
+                    case "ends" -> onSingletonStopped(time);
                     default -> throw new IllegalStateException(line);
                 }
                 SplitBrainIT.this.notifyAll();
             }
         }
 
-        private void loses(long time) {
-            if (since != 0) terms.add(new Term(since, time));
+        private void onSingletonStopped(long time) {
+            if (since != 0) periods.add(new SingletonPeriod(since, time));
             since = 0;
         }
 
-        void cutFrom(Node other) {
-            orders.println(other.address);
-            other.orders.println(address);
+        void disconnectFrom(Node other) {
+            stdin.println(other.address);
+            other.stdin.println(address);
         }
 
         void kill() throws InterruptedException {
             long time = System.nanoTime();
             process.destroyForcibly().waitFor();
             synchronized (SplitBrainIT.this) {
-                loses(time);
+                onSingletonStopped(time);
             }
         }
     }
 
     private synchronized void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            assertTrue(left > 0, () -> "timed out waiting for " + what + "\n" + String.join("\n", said()));
+            assertTrue(left > 0, () -> "timed out waiting for " + what + "\n" + String.join("\n", output()));
             wait(left);
         }
     }
 
-    private List<String> said() {
+    private List<String> output() {
         return nodes.stream()
-                .flatMap(node -> node.said.stream().map(line -> nodes.indexOf(node) + ": " + line))
+                .flatMap(node -> node.output.stream().map(line -> nodes.indexOf(node) + ": " + line))
                 .toList();
     }
 
-    private synchronized boolean isWhole() {
-        return nodes.stream().allMatch(node -> node.address != null) && home() != null;
+    private synchronized boolean isHealthy() {
+        return nodes.stream().allMatch(node -> node.address != null) && singletonHost() != null;
     }
 
-    private synchronized @Nullable Node home() {
+    private synchronized @Nullable Node singletonHost() {
         return nodes.stream().filter(node -> node.since != 0).findFirst().orElse(null);
     }
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void one_side_goes_on_with_the_only_singleton(ActdCluster store) throws Exception {
+    void partitionsAndKills_oneSideSurvivesWithOneSingleton(ActdCluster store) throws Exception {
         var random = new Random(SEED);
         try {
             for (int i = 0; i < 3; i++) nodes.add(new Node(store.endpoints()));
-            await("the first cluster", this::isWhole);
+            await("the first cluster", this::isHealthy);
             for (int round = 0; round < ROUNDS; round++) {
-                var blow = Blow.values()[round % Blow.values().length];
-                play(blow, nodes.get(random.nextInt(nodes.size())), store);
-                checkThatThereWasOne();
+                var fault = Fault.values()[round % Fault.values().length];
+                runRound(fault, nodes.get(random.nextInt(nodes.size())), store);
+                assertNoOverlappingSingletons();
             }
         } finally {
             for (var node : nodes) node.kill();
@@ -178,52 +178,55 @@ class SplitBrainIT {
     }
 
     /** Checks that no two singletons overlapped; one that still runs counts as well. */
-    private synchronized void checkThatThereWasOne() {
-        var all = new ArrayList<>(terms);
-        for (var node : nodes) if (node.since != 0) all.add(new Term(node.since, Long.MAX_VALUE));
-        all.sort(Comparator.comparingLong(Term::from));
+    private synchronized void assertNoOverlappingSingletons() {
+        var all = new ArrayList<>(periods);
+        for (var node : nodes) if (node.since != 0) all.add(new SingletonPeriod(node.since, Long.MAX_VALUE));
+        all.sort(Comparator.comparingLong(SingletonPeriod::from));
         for (int i = 1; i < all.size(); i++)
             assertTrue(all.get(i - 1).until <= all.get(i).from, "two singletons at the same time");
     }
 
     /** @param victim the node that is killed, or alone on its side of the split */
-    private void play(Blow blow, Node victim, ActdCluster store) throws Exception {
-        var home = home();
+    private void runRound(Fault fault, Node victim, ActdCluster store) throws Exception {
+        var singletonHost = singletonHost();
         var others = nodes.stream().filter(node -> node != victim).toList();
-        var before = nodes.stream().collect(Collectors.toMap(node -> node, node -> node.ends));
-        Predicate<Node> ended = node -> node.ends > before.get(node);
+        var before = nodes.stream().collect(Collectors.toMap(node -> node, node -> node.terminations));
+        Predicate<Node> terminated = node -> node.terminations > before.get(node);
         var member = store.leader();
         long begun = System.nanoTime();
-        if (blow == Blow.KILLED_MEMBER || blow == Blow.SPLIT_AND_KILLED_MEMBER) member.kill();
-        if (blow == Blow.SPLIT_AND_FROZEN_MEMBER) member.pause();
-        switch (blow) {
+        if (fault == Fault.KILLED_MEMBER || fault == Fault.SPLIT_AND_KILLED_MEMBER) member.kill();
+        if (fault == Fault.SPLIT_AND_PAUSED_MEMBER) member.pause();
+        switch (fault) {
             case KILLED_MEMBER -> {}
             case KILLED_NODE -> {
                 victim.kill();
                 nodes.remove(victim);
             }
             case EACH_NODE_ALONE, ONE_BROKEN_LINK -> {
-                others.getFirst().cutFrom(others.getLast());
-                if (blow == Blow.EACH_NODE_ALONE) others.forEach(victim::cutFrom);
-                await("the end of two nodes", () -> nodes.stream().filter(ended).count() >= 2);
+                others.getFirst().disconnectFrom(others.getLast());
+                if (fault == Fault.EACH_NODE_ALONE) others.forEach(victim::disconnectFrom);
+                await(
+                        "the end of two nodes",
+                        () -> nodes.stream().filter(terminated).count() >= 2);
             }
             default -> {
-                others.forEach(victim::cutFrom);
+                others.forEach(victim::disconnectFrom);
                 await(
                         "the end of one side",
-                        () -> ended.test(victim) || others.stream().allMatch(ended));
+                        () -> terminated.test(victim) || others.stream().allMatch(terminated));
             }
         }
-        await("the singleton", () -> home() != null);
-        double seconds = home() == home ? 0 : (System.nanoTime() - begun) / 1e9;
+        await("the singleton", () -> singletonHost() != null);
+        double seconds = singletonHost() == singletonHost ? 0 : (System.nanoTime() - begun) / 1e9;
         System.out.printf(
-                "%s%s: the singleton was back after %.1f s%n", blow, victim == home ? " at home" : "", seconds);
-        assertTrue(seconds <= BACK.plus(GRACE).toSeconds(), () -> "too late\n" + String.join("\n", said()));
-        if (blow == Blow.KILLED_NODE) nodes.add(new Node(store.endpoints()));
+                "%s%s: the singleton was back after %.1f s%n",
+                fault, victim == singletonHost ? " at home" : "", seconds);
+        assertTrue(seconds <= RECOVERY_LIMIT.plus(GRACE).toSeconds(), () -> "too late\n" + String.join("\n", output()));
+        if (fault == Fault.KILLED_NODE) nodes.add(new Node(store.endpoints()));
         member.restart();
-        await("all nodes", this::isWhole);
+        await("all nodes", this::isHealthy);
         assertTrue(
-                nodes.stream().filter(before::containsKey).anyMatch(ended.negate()),
-                () -> "no node survived\n" + String.join("\n", said()));
+                nodes.stream().filter(before::containsKey).anyMatch(terminated.negate()),
+                () -> "no node survived\n" + String.join("\n", output()));
     }
 }

@@ -24,7 +24,7 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
  */
 final class SplitBrainNode {
     /** The start of each line for {@link SplitBrainIT}. The time in nanoseconds and the event follow. */
-    static final String MARK = "@ ";
+    static final String EVENT_PREFIX = "@ ";
 
     private static final String SETTINGS = """
             pekko.remote.artery.advanced.test-mode = on
@@ -44,15 +44,15 @@ final class SplitBrainNode {
     private SplitBrainNode() {}
 
     /** The singleton. */
-    static final class Only extends AbstractActor {
+    static final class Singleton extends AbstractActor {
         @Override
         public void preStart() {
-            tell("begins");
+            report("begins");
         }
 
         @Override
         public void postStop() {
-            tell("ends");
+            report("ends");
         }
 
         @Override
@@ -61,40 +61,40 @@ final class SplitBrainNode {
         }
     }
 
-    private static void tell(String event) {
-        System.out.println(MARK + System.nanoTime() + " " + event);
+    private static void report(String event) {
+        System.out.println(EVENT_PREFIX + System.nanoTime() + " " + event);
     }
 
     /** The argument is the store's comma-separated client URLs. */
     public static void main(String[] args) {
         var current = new AtomicReference<ActorSystem>();
-        Thread.ofPlatform().daemon().start(() -> obey(current));
+        Thread.ofPlatform().daemon().start(() -> readCommands(current));
         while (true) {
             var system = TestActorSystems.start(args[0], SETTINGS);
             current.set(system);
             system.actorOf(
                     ClusterSingletonManager.props(
-                            Props.create(Only.class, Only::new),
+                            Props.create(Singleton.class, Singleton::new),
                             PoisonPill.getInstance(),
                             ClusterSingletonManagerSettings.create(system)),
                     "only");
             ClusterJoin.cluster(system)
-                    .thenRun(() -> tell("up " + Cluster.get(system).selfAddress()));
+                    .thenRun(() -> report("up " + Cluster.get(system).selfAddress()));
             system.getWhenTerminated().toCompletableFuture().join();
-            tell("down");
+            report("down");
         }
     }
 
-    private static void obey(AtomicReference<ActorSystem> current) {
+    private static void readCommands(AtomicReference<ActorSystem> current) {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                 .lines()
-                .forEach(address -> cut(Objects.requireNonNull(current.get()), address));
+                .forEach(address -> disconnect(Objects.requireNonNull(current.get()), address));
         Runtime.getRuntime().halt(0); // the test is over
     }
 
     /** Drops all messages to and from that node. */
     @SuppressWarnings("deprecation") // Artery offers no other way
-    private static void cut(ActorSystem system, String address) {
+    private static void disconnect(ActorSystem system, String address) {
         var transport = ((ClusterActorRefProvider) ((ExtendedActorSystem) system).provider()).transport();
         transport.managementCommand(new ThrottlerTransportAdapter.SetThrottle(
                 AddressFromURIString.parse(address),

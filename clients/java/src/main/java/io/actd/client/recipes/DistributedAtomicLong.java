@@ -41,16 +41,16 @@ public final class DistributedAtomicLong {
 
     /** Applies the function and returns the new value. After a concurrent update, the function is called again. */
     public long updateAndGet(LongUnaryOperator change) {
-        var item = store.get(path);
+        var keyValue = store.get(path);
         while (true) {
-            long next = change.applyAsLong(item.map(KeyValue::asLong).orElse(0L));
+            long next = change.applyAsLong(keyValue.map(KeyValue::asLong).orElse(0L));
             var done = store.when(Keys.key(path)
-                            .hasModRevision(item.map(KeyValue::modRevision).orElse(0L)))
+                            .hasModRevision(keyValue.map(KeyValue::modRevision).orElse(0L)))
                     .then(Op.put(path, Long.toString(next)))
                     .otherwise(Op.get(path))
                     .commit();
             if (done.succeeded()) return next;
-            item = done.got(0).first();
+            keyValue = done.getResult(0).first();
         }
     }
 }

@@ -13,7 +13,7 @@ import java.time.Duration;
 /** A barrier that blocks processes until another process removes it. */
 public final class DistributedBarrier {
     private final Store store;
-    private final WaitQueue line;
+    private final WaitQueue waitQueue;
     private final String path;
 
     /**
@@ -23,7 +23,7 @@ public final class DistributedBarrier {
      */
     public DistributedBarrier(Store store, Session session, String path) {
         this.store = store;
-        this.line = new WaitQueue(store, session);
+        this.waitQueue = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
     }
 
@@ -31,7 +31,7 @@ public final class DistributedBarrier {
     public void setBarrier() {
         store.when(Keys.key(path).isAbsent())
                 .then(Op.put(path, ""))
-                .repeatable()
+                .idempotent()
                 .commit();
     }
 
@@ -48,11 +48,13 @@ public final class DistributedBarrier {
             while (true) {
                 var barrier = store.get(Op.get(path));
                 firstSeen = Math.min(firstSeen, barrier.revision());
-                if (barrier.items().isEmpty() || barrier.items().getFirst().createRevision() > firstSeen) return true;
-                if (!line.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline)) return false;
+                if (barrier.keyValues().isEmpty()
+                        || barrier.keyValues().getFirst().createRevision() > firstSeen) return true;
+                if (!waitQueue.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline))
+                    return false;
             }
         } catch (StoreException e) {
-            throw line.reason(e);
+            throw waitQueue.translate(e);
         }
     }
 }

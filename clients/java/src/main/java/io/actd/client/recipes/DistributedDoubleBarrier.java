@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DistributedDoubleBarrier {
     private final Store store;
-    private final WaitQueue line;
+    private final WaitQueue waitQueue;
     private final String path;
     private final String waiters;
     private final String ready;
     private final int members;
-    private @Nullable LockHandle place;
+    private @Nullable LockHandle waiter;
     private long round;
 
     /** Creates a barrier for {@code members} processes. */
     public DistributedDoubleBarrier(Store store, Session session, String path, int members) {
         this.store = store;
-        this.line = new WaitQueue(store, session);
+        this.waitQueue = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
         this.waiters = path + "/waiters/";
         this.ready = path + "/ready";
@@ -37,57 +37,60 @@ public final class DistributedDoubleBarrier {
 
     /** Waits until all processes have entered. On a timeout, leaves again and returns false. */
     public boolean enter(Duration timeout) throws InterruptedException {
-        if (place != null) throw new IllegalStateException("the barrier was already entered");
+        if (waiter != null) throw new IllegalStateException("the barrier was already entered");
         long deadline = WaitQueue.deadline(timeout);
-        var own = line.join(waiters, "");
-        boolean begun = false;
+        var own = waitQueue.join(waiters, "");
+        boolean entered = false;
         try {
-            while (!begun) {
+            while (!entered) {
                 var seen = store.when()
                         .then(Op.get(ready), Op.get(Keys.prefix(waiters)).keysOnly())
                         .commit();
-                long mark = seen.got(0).first().map(item -> item.modRevision()).orElse(0L);
-                if (mark > own.token()) {
-                    round = mark;
-                    begun = true;
-                } else if (seen.got(1).items().stream()
-                                .filter(waiter ->
-                                        waiter.createRevision() > mark) // older ones are still leaving the last round
+                long readyRevision = seen.getResult(0)
+                        .first()
+                        .map(keyValue -> keyValue.modRevision())
+                        .orElse(0L);
+                if (readyRevision > own.token()) {
+                    round = readyRevision;
+                    entered = true;
+                } else if (seen.getResult(1).keyValues().stream()
+                                .filter(waiter -> waiter.createRevision()
+                                        > readyRevision) // older ones are still leaving the last round
                                 .count()
                         >= members) {
-                    store.when(Keys.key(ready).hasModRevision(mark))
+                    store.when(Keys.key(ready).hasModRevision(readyRevision))
                             .then(Op.put(ready, ""))
-                            .repeatable()
+                            .idempotent()
                             .commit();
-                } else if (!line.awaitChange(
+                } else if (!waitQueue.awaitChange(
                         Keys.prefix(path + "/"), seen.revision() + 1, change -> !change.deleted(), deadline)) {
                     return false;
                 }
             }
-            place = own;
+            waiter = own;
             return true;
         } catch (StoreException e) {
-            throw line.reason(e);
+            throw waitQueue.translate(e);
         } finally {
-            if (!begun) own.close();
+            if (!entered) own.close();
         }
     }
 
     /** Leaves, and waits until all processes of this round have left. Returns false on a timeout. */
     public boolean leave(Duration timeout) throws InterruptedException {
-        if (place == null) throw new IllegalStateException("the barrier was not entered");
+        if (waiter == null) throw new IllegalStateException("the barrier was not entered");
         long deadline = WaitQueue.deadline(timeout);
-        place.close();
-        place = null;
+        waiter.close();
+        waiter = null;
         var others = Keys.prefix(waiters);
         try {
             while (true) {
-                var left = store.get(Op.get(others).keysOnly().createdBefore(round));
-                if (left.items().isEmpty()) return true;
-                if (!line.awaitChange(others, left.revision() + 1, Change::deleted, deadline)) return false;
+                var remaining = store.get(Op.get(others).keysOnly().createdBefore(round));
+                if (remaining.keyValues().isEmpty()) return true;
+                if (!waitQueue.awaitChange(others, remaining.revision() + 1, Change::deleted, deadline)) return false;
             }
         } catch (StoreException e) {
-            throw line.reason(e);
+            throw waitQueue.translate(e);
         }
     }
 }

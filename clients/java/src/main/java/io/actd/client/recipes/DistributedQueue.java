@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A FIFO work queue. A consumer that takes an item holds it until it calls {@link Item#done}. If its session is lost
+ * A FIFO work queue. A consumer that takes an item holds it until it calls {@link Item#complete}. If its session is lost
  * before that, another consumer gets the item. Each item is therefore processed at least once and completed exactly
  * once. The queue is designed for thousands of items, not millions.
  */
 public final class DistributedQueue {
-    /** An item claimed by this consumer. If it is closed without {@link #done}, another consumer gets it. */
+    /** An item claimed by this consumer. If it is closed without {@link #complete}, another consumer gets it. */
     public static final class Item implements AutoCloseable {
         private final Store store;
         private final LockHandle claim;
@@ -50,7 +50,7 @@ public final class DistributedQueue {
          *
          * @return false if this consumer no longer holds the item; nothing is written then
          */
-        public boolean done(Op... results) {
+        public boolean complete(Op... results) {
             return store.when(stillHeld())
                     .then(Op.delete(Keys.key(item.key())), Op.delete(Keys.key(claim.key())))
                     .then(results)
@@ -69,7 +69,7 @@ public final class DistributedQueue {
 
     private final Store store;
     private final Session session;
-    private final WaitQueue line;
+    private final WaitQueue waitQueue;
     private final String path;
     private final String counter;
     private final String items;
@@ -79,7 +79,7 @@ public final class DistributedQueue {
     public DistributedQueue(Store store, Session session, String path) {
         this.store = store;
         this.session = session;
-        this.line = new WaitQueue(store, session);
+        this.waitQueue = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
         this.counter = path + "/last";
         this.items = path + "/items/";
@@ -99,7 +99,7 @@ public final class DistributedQueue {
                     .otherwise(Op.get(counter))
                     .commit();
             if (added.succeeded()) return;
-            last = added.got(0).first();
+            last = added.getResult(0).first();
         }
     }
 
@@ -111,26 +111,27 @@ public final class DistributedQueue {
                 var seen = store.when()
                         .then(
                                 Op.get(Keys.prefix(claims)).keysOnly(),
-                                Op.get(Keys.prefix(items)).limit(LOOK_AHEAD + claimed()))
+                                Op.get(Keys.prefix(items)).limit(LOOK_AHEAD + countClaims()))
                         .commit();
                 var taken = new HashSet<String>();
-                for (var claim : seen.got(0).items()) taken.add(name(claim, claims));
-                var free = seen.got(1).items().stream()
+                for (var claim : seen.getResult(0).keyValues()) taken.add(name(claim, claims));
+                var free = seen.getResult(1).keyValues().stream()
                         .filter(item -> !taken.contains(name(item, items)))
                         .findFirst();
                 if (free.isPresent()) {
                     var item = claim(free.get());
                     if (item.isPresent()) return item;
-                } else if (!line.awaitChange(Keys.prefix(path + "/"), seen.revision() + 1, this::isNews, deadline)) {
+                } else if (!waitQueue.awaitChange(
+                        Keys.prefix(path + "/"), seen.revision() + 1, this::mayFreeAnItem, deadline)) {
                     return Optional.empty();
                 }
             }
         } catch (StoreException e) {
-            throw line.reason(e);
+            throw waitQueue.translate(e);
         }
     }
 
-    private long claimed() {
+    private long countClaims() {
         return store.get(Op.get(Keys.prefix(claims)).countOnly()).count();
     }
 
@@ -140,27 +141,30 @@ public final class DistributedQueue {
 
     private Optional<Item> claim(KeyValue item) {
         var key = Bytes.of(claims + name(item, items));
-        var mine = Bytes.of(Long.toHexString(session.lease()) + "-" + CLAIMS.incrementAndGet());
-        Result.Committed claimed;
+        var claimId = Bytes.of(Long.toHexString(session.lease()) + "-" + CLAIMS.incrementAndGet());
+        Result.TxnResult countClaims;
         try {
-            claimed = store.when(Keys.key(key).isAbsent(), Keys.key(item.key()).hasModRevision(item.modRevision()))
-                    .then(Op.put(key, mine).during(session))
+            countClaims = store.when(
+                            Keys.key(key).isAbsent(), Keys.key(item.key()).hasModRevision(item.modRevision()))
+                    .then(Op.put(key, claimId).withSession(session))
                     .otherwise(Op.get(Keys.key(key)))
-                    .repeatable()
+                    .idempotent()
                     .commit();
         } catch (StoreException e) {
-            LockHandle.deleteLater(store, session, Keys.key(key).hasValue(mine));
+            LockHandle.deleteLater(store, session, Keys.key(key).hasValue(claimId));
             throw e;
         }
-        if (claimed.succeeded())
-            return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
-        return claimed.got(0)
+        if (countClaims.succeeded())
+            return Optional.of(new Item(store, new LockHandle(store, session, key, countClaims.revision()), item));
+        return countClaims
+                .getResult(0)
                 .first()
-                .filter(claim -> claim.value().equals(mine)) // an earlier attempt claimed it, but the response was lost
+                .filter(claim ->
+                        claim.value().equals(claimId)) // an earlier attempt claimed it, but the response was lost
                 .map(claim -> new Item(store, new LockHandle(store, session, key, claim.createRevision()), item));
     }
 
-    private boolean isNews(Change change) {
+    private boolean mayFreeAnItem(Change change) {
         return change.deleted() == change.key().startsWith(Bytes.of(claims));
     }
 }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * is written again as soon as the store is reachable.
  */
 public final class EphemeralKey implements AutoCloseable {
-    private static final long PAUSE_MILLIS = 500;
+    private static final long RETRY_DELAY_MILLIS = 500;
 
     private final Store store;
     private final Op.Put put;
-    private final Duration life;
+    private final Duration ttl;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Session session;
@@ -28,37 +28,37 @@ public final class EphemeralKey implements AutoCloseable {
     /**
      * Writes the key and keeps it in the store.
      *
-     * @param life how long the key remains after this process has died or was disconnected
+     * @param ttl how long the key remains after this process has died or was disconnected
      */
-    public EphemeralKey(Store store, Op.Put put, Duration life) {
+    public EphemeralKey(Store store, Op.Put put, Duration ttl) {
         this.store = requireNonNull(store, "store");
         this.put = requireNonNull(put, "put");
-        this.life = requireNonNull(life, "life");
-        show();
-        this.thread = Thread.ofVirtual().name("actd-ephemeral-key").start(this::keep);
+        this.ttl = requireNonNull(ttl, "life");
+        register();
+        this.thread = Thread.ofVirtual().name("actd-ephemeral-key").start(this::keepRegistered);
     }
 
-    private void show() {
-        var next = store.session(life);
+    private void register() {
+        var next = store.session(ttl);
         session = next; // so that close() revokes it, even if the write fails
         try {
-            store.when().then(put.during(next)).repeatable().commit();
+            store.when().then(put.withSession(next)).idempotent().commit();
         } catch (StoreException e) {
-            next.end();
+            next.revoke();
             throw e;
         }
     }
 
-    private void keep() {
+    private void keepRegistered() {
         try {
             while (closed.getCount() > 0 && !store.isClosed()) {
                 var now = session;
-                if (now != null && now.isHeld()) {
-                    var ended = new CountDownLatch(1);
-                    now.lost().thenRun(ended::countDown);
-                    ended.await();
-                } else if (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                    showAgain();
+                if (now != null && now.isAlive()) {
+                    var lost = new CountDownLatch(1);
+                    now.lost().thenRun(lost::countDown);
+                    lost.await();
+                } else if (!closed.await(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)) {
+                    tryRegister();
                 }
             }
         } catch (InterruptedException e) {
@@ -66,9 +66,9 @@ public final class EphemeralKey implements AutoCloseable {
         }
     }
 
-    private void showAgain() {
+    private void tryRegister() {
         try {
-            show();
+            register();
         } catch (StoreException e) {
             // the store is still unreachable
         }

@@ -11,7 +11,7 @@ public interface InterProcessLock {
      * @throws SessionLostException if the session is lost while waiting
      */
     default LockHandle acquire() throws InterruptedException {
-        return acquire(WaitQueue.FOR_EVER).orElseThrow(SessionLostException::new);
+        return acquire(WaitQueue.FOREVER).orElseThrow(SessionLostException::new);
     }
 
     /**

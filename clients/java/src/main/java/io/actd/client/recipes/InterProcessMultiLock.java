@@ -24,9 +24,9 @@ public final class InterProcessMultiLock {
         boolean all = false;
         try {
             for (var lock : locks) {
-                var hold = lock.acquire(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
-                if (hold.isEmpty()) return Optional.empty();
-                held.add(hold.get());
+                var handle = lock.acquire(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+                if (handle.isEmpty()) return Optional.empty();
+                held.add(handle.get());
             }
             all = true;
             return Optional.of(List.copyOf(held));

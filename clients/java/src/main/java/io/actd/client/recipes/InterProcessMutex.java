@@ -14,7 +14,7 @@ import java.util.Optional;
  * {@code concurrency.Mutex}.
  */
 public final class InterProcessMutex implements InterProcessLock {
-    private final WaitQueue line;
+    private final WaitQueue waitQueue;
     private final String prefix;
 
     /**
@@ -24,7 +24,7 @@ public final class InterProcessMutex implements InterProcessLock {
      * @param session the lock is released when its lease expires or is revoked
      */
     public InterProcessMutex(Store store, Session session, String path) {
-        this.line = new WaitQueue(store, session);
+        this.waitQueue = new WaitQueue(store, session);
         this.prefix = requireNonNull(path, "path") + "/";
     }
 
@@ -35,17 +35,17 @@ public final class InterProcessMutex implements InterProcessLock {
 
     Optional<LockHandle> acquire(String value, Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
-        var place = line.join(prefix, value);
+        var waiter = waitQueue.join(prefix, value);
         // Watches only the direct predecessor, so a release wakes a single waiter.
         var before = Op.get(Keys.prefix(prefix))
                 .order(Op.Order.NEWEST_FIRST)
                 .limit(1)
                 .keysOnly();
-        boolean held = line.await(
-                place,
+        boolean held = waitQueue.await(
+                waiter,
                 before,
                 ahead -> ahead.first().map(one -> Keys.key(one.key())).orElse(null),
                 deadline);
-        return held ? Optional.of(place) : Optional.empty();
+        return held ? Optional.of(waiter) : Optional.empty();
     }
 }

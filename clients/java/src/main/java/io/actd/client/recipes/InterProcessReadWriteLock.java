@@ -14,12 +14,12 @@ import java.util.Optional;
  * starve.
  */
 public final class InterProcessReadWriteLock {
-    private final WaitQueue line;
+    private final WaitQueue waitQueue;
     private final String path;
 
     /** The lock named {@code path}. */
     public InterProcessReadWriteLock(Store store, Session session, String path) {
-        this.line = new WaitQueue(store, session);
+        this.waitQueue = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
     }
 
@@ -35,16 +35,16 @@ public final class InterProcessReadWriteLock {
 
     private Optional<LockHandle> acquire(String own, String others, Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
-        var place = line.join(path + own, "");
+        var waiter = waitQueue.join(path + own, "");
         var before = Op.get(Keys.prefix(path + others))
                 .order(Op.Order.NEWEST_FIRST)
                 .limit(1)
                 .keysOnly();
-        boolean held = line.await(
-                place,
+        boolean held = waitQueue.await(
+                waiter,
                 before,
                 ahead -> ahead.first().map(one -> Keys.key(one.key())).orElse(null),
                 deadline);
-        return held ? Optional.of(place) : Optional.empty();
+        return held ? Optional.of(waiter) : Optional.empty();
     }
 }

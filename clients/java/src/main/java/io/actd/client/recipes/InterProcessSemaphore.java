@@ -11,14 +11,14 @@ import java.util.Optional;
 
 /** A fair counting semaphore. All processes must use the same number of permits. */
 public final class InterProcessSemaphore implements InterProcessLock {
-    private final WaitQueue line;
+    private final WaitQueue waitQueue;
     private final String prefix;
     private final int permits;
 
     /** The semaphore named {@code path} with that many permits. */
     public InterProcessSemaphore(Store store, Session session, String path, int permits) {
         if (permits < 1) throw new IllegalArgumentException("a semaphore needs a permit");
-        this.line = new WaitQueue(store, session);
+        this.waitQueue = new WaitQueue(store, session);
         this.prefix = requireNonNull(path, "path") + "/";
         this.permits = permits;
     }
@@ -26,10 +26,10 @@ public final class InterProcessSemaphore implements InterProcessLock {
     @Override
     public Optional<LockHandle> acquire(Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
-        var place = line.join(prefix, "");
+        var waiter = waitQueue.join(prefix, "");
         var all = Keys.prefix(prefix);
-        boolean held = line.await(
-                place, Op.get(all).keysOnly(), ahead -> ahead.items().size() < permits ? null : all, deadline);
-        return held ? Optional.of(place) : Optional.empty();
+        boolean held = waitQueue.await(
+                waiter, Op.get(all).keysOnly(), ahead -> ahead.keyValues().size() < permits ? null : all, deadline);
+        return held ? Optional.of(waiter) : Optional.empty();
     }
 }

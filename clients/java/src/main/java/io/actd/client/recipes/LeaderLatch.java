@@ -20,9 +20,9 @@ public final class LeaderLatch implements AutoCloseable {
     private final LeaderSelector selector;
 
     /** Joins the election at {@code path}; the parameters are those of {@link LeaderSelector}. */
-    public LeaderLatch(Store store, String path, String id, Duration life) {
-        this.selector = new LeaderSelector(store, path, id, life, this::lead);
-        selector.ended.thenRun(this::wake);
+    public LeaderLatch(Store store, String path, String id, Duration ttl) {
+        this.selector = new LeaderSelector(store, path, id, ttl, this::lead);
+        selector.stopped.thenRun(this::wake);
     }
 
     private void wake() {
@@ -34,8 +34,8 @@ public final class LeaderLatch implements AutoCloseable {
         }
     }
 
-    private void lead(LockHandle hold) throws InterruptedException {
-        leadership = hold;
+    private void lead(LockHandle handle) throws InterruptedException {
+        leadership = handle;
         wake();
         try {
             new CountDownLatch(1).await(); // until interrupted
@@ -46,8 +46,8 @@ public final class LeaderLatch implements AutoCloseable {
 
     /** Whether this process is certainly still the leader, by the local clock. */
     public boolean hasLeadership() {
-        var hold = leadership;
-        return hold != null && hold.isHeld();
+        var handle = leadership;
+        return handle != null && handle.isHeld();
     }
 
     /** The condition that guards the leader's writes; empty if this process is not the leader. */
@@ -71,7 +71,7 @@ public final class LeaderLatch implements AutoCloseable {
         try {
             while (!hasLeadership()) {
                 if (closed) throw new IllegalStateException("the latch is closed");
-                if (selector.ended.isDone()) throw new SessionLostException();
+                if (selector.stopped.isDone()) throw new SessionLostException();
                 elected.await();
             }
         } finally {

@@ -33,16 +33,16 @@ public final class LeaderSelector implements AutoCloseable {
     }
 
     private static final System.Logger LOG = System.getLogger("io.actd.client");
-    private static final long PAUSE_MILLIS = 500;
+    private static final long RETRY_DELAY_MILLIS = 500;
 
     private final Store store;
     private final String path;
     private final String id;
-    private final Duration life;
+    private final Duration ttl;
     private final Task task;
     private final Thread thread;
     /** Completes when this selector has left the election for good. */
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private volatile @Nullable Thread leader;
     private volatile boolean closed;
@@ -52,27 +52,27 @@ public final class LeaderSelector implements AutoCloseable {
      *
      * @param path the name of the election
      * @param id identifies this process in {@link #leader()}
-     * @param life the session's TTL: how long other candidates wait for a dead or disconnected leader
+     * @param ttl the session's TTL: how long other candidates wait for a dead or disconnected leader
      */
-    public LeaderSelector(Store store, String path, String id, Duration life, Task task) {
+    public LeaderSelector(Store store, String path, String id, Duration ttl, Task task) {
         this.store = requireNonNull(store, "store");
         this.path = requireNonNull(path, "path");
         this.id = requireNonNull(id, "id");
-        this.life = requireNonNull(life, "life");
+        this.ttl = requireNonNull(ttl, "life");
         this.task = requireNonNull(task, "task");
         this.thread = Thread.ofVirtual().name("actd-election-" + path).start(() -> {
             try {
                 run();
             } finally {
-                ended.complete(null);
+                stopped.complete(null);
             }
         });
     }
 
     private void run() {
         while (!closed && !store.isClosed()) {
-            try (var session = store.session(life)) {
-                var leadership = new InterProcessMutex(store, session, path).acquire(id, WaitQueue.FOR_EVER);
+            try (var session = store.session(ttl)) {
+                var leadership = new InterProcessMutex(store, session, path).acquire(id, WaitQueue.FOREVER);
                 if (leadership.isPresent()) lead(leadership.get());
             } catch (InterruptedException e) {
                 // by close()
@@ -110,7 +110,7 @@ public final class LeaderSelector implements AutoCloseable {
 
     private void pause() {
         try {
-            if (!closed && !store.isClosed()) TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            if (!closed && !store.isClosed()) TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
         } catch (InterruptedException e) {
             // closed
         }

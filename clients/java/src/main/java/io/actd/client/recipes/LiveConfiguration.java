@@ -81,11 +81,14 @@ public final class LiveConfiguration implements AutoCloseable {
 
         /** Synchronized, so that the last call sets the newest value. */
         synchronized void read(TreeCache cache) {
-            var item = cache.get(key);
+            var keyValue = cache.get(key);
             try {
-                value = item.isEmpty() ? fallback : parser.apply(item.get().asString());
+                value = keyValue.isEmpty()
+                        ? fallback
+                        : parser.apply(keyValue.get().asString());
             } catch (RuntimeException e) {
-                System.getLogger("io.actd.client").log(Level.WARNING, "invalid value of " + key + ", keeping " + value + ": " + e);
+                System.getLogger("io.actd.client")
+                        .log(Level.WARNING, "invalid value of " + key + ", keeping " + value + ": " + e);
             }
         }
 

@@ -50,7 +50,7 @@ public final class LockHandle implements AutoCloseable {
      * Whether the lock is certainly still held, by the local clock. The process may be paused right after this returns.
      */
     public boolean isHeld() {
-        return !released && session.isHeld();
+        return !released && session.isAlive();
     }
 
     /** The key that represents this holder in the store. */
@@ -76,17 +76,17 @@ public final class LockHandle implements AutoCloseable {
         }
     }
 
-    private static void delete(Store store, Condition mine) {
-        store.when(mine).then(Op.delete(mine.keys())).repeatable().commit();
+    private static void delete(Store store, Condition owned) {
+        store.when(owned).then(Op.delete(owned.keys())).idempotent().commit();
     }
 
-    /** Deletes the key in the background if {@code mine} holds. Retries until it succeeds or the session is lost. */
-    static void deleteLater(Store store, Session session, Condition mine) {
+    /** Deletes the key in the background if {@code owned} holds. Retries until it succeeds or the session is lost. */
+    static void deleteLater(Store store, Session session, Condition owned) {
         Thread.ofVirtual().name("actd-release").start(() -> {
-            while (session.isHeld()) {
+            while (session.isAlive()) {
                 try {
                     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-                    delete(store, mine);
+                    delete(store, owned);
                     return;
                 } catch (StoreException e) {
                     // try again

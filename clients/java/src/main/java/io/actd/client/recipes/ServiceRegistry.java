@@ -22,17 +22,17 @@ public final class ServiceRegistry implements AutoCloseable {
     private static final Pattern PLAIN = Pattern.compile("[^\"\\\\/\\p{Cntrl}]+");
 
     private final Store store;
-    private final Duration life;
+    private final Duration ttl;
     private final Map<String, TreeCache> known = new ConcurrentHashMap<>();
 
     /**
      * Creates a registry.
      *
-     * @param life how long an address remains after its process has died or was disconnected
+     * @param ttl how long an address remains after its process has died or was disconnected
      */
-    public ServiceRegistry(Store store, Duration life) {
+    public ServiceRegistry(Store store, Duration ttl) {
         this.store = requireNonNull(store, "store");
-        this.life = requireNonNull(life, "life");
+        this.ttl = requireNonNull(ttl, "life");
     }
 
     /**
@@ -43,7 +43,7 @@ public final class ServiceRegistry implements AutoCloseable {
     public EphemeralKey register(String service, String address) {
         if (!PLAIN.matcher(address).matches()) throw new IllegalArgumentException("not HOST:PORT: " + address);
         var value = "{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":null}";
-        return new EphemeralKey(store, Op.put(service + "/" + address, value), life);
+        return new EphemeralKey(store, Op.put(service + "/" + address, value), ttl);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class ServiceRegistry implements AutoCloseable {
      * watch keeps up to date.
      */
     public List<String> addresses(String service) {
-        return cache(service).items().stream()
+        return cache(service).keyValues().stream()
                 .map(ServiceRegistry::address)
                 .flatMap(Optional::stream)
                 .toList();
@@ -61,8 +61,8 @@ public final class ServiceRegistry implements AutoCloseable {
         return known.computeIfAbsent(service, name -> new TreeCache(store, Keys.prefix(name + "/")));
     }
 
-    private static Optional<String> address(KeyValue item) {
-        var found = ADDRESS.matcher(item.asString());
+    private static Optional<String> address(KeyValue keyValue) {
+        var found = ADDRESS.matcher(keyValue.asString());
         return found.find() ? Optional.of(found.group(1)) : Optional.empty();
     }
 

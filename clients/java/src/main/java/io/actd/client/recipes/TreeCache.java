@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 public final class TreeCache implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final NavigableMap<Bytes, KeyValue> items = new TreeMap<>(); // guarded by lock
+    private final NavigableMap<Bytes, KeyValue> keyValues = new TreeMap<>(); // guarded by lock
     private final List<Consumer<Change>> listeners = new CopyOnWriteArrayList<>();
     private final Store store;
     private final Watch watch;
@@ -41,53 +41,53 @@ public final class TreeCache implements AutoCloseable {
     /** Loads these keys and watches them until the cache is closed. */
     public TreeCache(Store store, Keys keys) {
         this.store = requireNonNull(store, "store");
-        var copy = store.copy(requireNonNull(keys, "keys"));
-        copy.items().forEach(item -> items.put(item.key(), item));
-        revision = copy.revision();
-        watch = store.watch(keys, revision + 1, new Follower());
+        var snapshot = store.getAll(requireNonNull(keys, "keys"));
+        snapshot.keyValues().forEach(keyValue -> keyValues.put(keyValue.key(), keyValue));
+        revision = snapshot.revision();
+        watch = store.watch(keys, revision + 1, new CacheUpdater());
     }
 
-    private final class Follower implements WatchListener {
+    private final class CacheUpdater implements WatchListener {
         @Override
-        public void changed(Change change) {
-            changed(List.of(change));
+        public void onChange(Change change) {
+            onChange(List.of(change));
         }
 
         @Override
-        public void changed(List<Change> changes) {
+        public void onChange(List<Change> changes) {
             apply(changes, changes.getLast().revision());
         }
 
         /** Reports the differences between the cached and the reloaded keys as changes, including deletions. */
         @Override
-        public void refreshed(Result.Got copy) {
+        public void onResync(Result.GetResult snapshot) {
             var changes = new ArrayList<Change>();
-            var gone = new TreeMap<>(items); // only this listener's thread writes items
-            for (var item : copy.items()) {
-                var old = gone.remove(item.key());
-                if (!item.equals(old)) changes.add(new Change(item, false, old));
+            var deleted = new TreeMap<>(keyValues); // only this listener's thread writes items
+            for (var keyValue : snapshot.keyValues()) {
+                var old = deleted.remove(keyValue.key());
+                if (!keyValue.equals(old)) changes.add(new Change(keyValue, false, old));
             }
-            for (var old : gone.values()) {
-                var item = new KeyValue(old.key(), Bytes.EMPTY, 0, copy.revision(), 0, 0);
-                changes.add(new Change(item, true, old));
+            for (var old : deleted.values()) {
+                var keyValue = new KeyValue(old.key(), Bytes.EMPTY, 0, snapshot.revision(), 0, 0);
+                changes.add(new Change(keyValue, true, old));
             }
-            apply(changes, copy.revision());
+            apply(changes, snapshot.revision());
         }
 
         @Override
-        public void interrupted(String reason) {
+        public void onDisconnected(String reason) {
             current = false;
         }
 
         @Override
-        public void resumed() {
+        public void onReconnected() {
             current = true;
         }
 
         @Override
-        public void failed(StoreException cause) {
+        public void onError(StoreException cause) {
             current = false;
-            WatchListener.super.failed(cause);
+            WatchListener.super.onError(cause);
         }
     }
 
@@ -95,19 +95,19 @@ public final class TreeCache implements AutoCloseable {
         lock.lock();
         try {
             for (var change : changes) {
-                if (change.deleted()) items.remove(change.key());
-                else items.put(change.key(), change.item());
+                if (change.deleted()) keyValues.remove(change.key());
+                else keyValues.put(change.key(), change.keyValue());
             }
             revision = at;
             changed.signalAll();
         } finally {
             lock.unlock();
         }
-        for (var change : changes) for (var listener : listeners) tell(listener, change);
+        for (var change : changes) for (var listener : listeners) notifyListener(listener, change);
     }
 
     /** Calls one listener. If it fails, the others are still called. */
-    private static void tell(Consumer<Change> listener, Change change) {
+    private static void notifyListener(Consumer<Change> listener, Change change) {
         try {
             listener.accept(change);
         } catch (RuntimeException e) {
@@ -119,17 +119,17 @@ public final class TreeCache implements AutoCloseable {
     public Optional<KeyValue> get(String key) {
         lock.lock();
         try {
-            return Optional.ofNullable(items.get(Bytes.of(key)));
+            return Optional.ofNullable(keyValues.get(Bytes.of(key)));
         } finally {
             lock.unlock();
         }
     }
 
     /** Returns all key-values, sorted by key and consistent at one revision. */
-    public List<KeyValue> items() {
+    public List<KeyValue> keyValues() {
         lock.lock();
         try {
-            return List.copyOf(items.values());
+            return List.copyOf(keyValues.values());
         } finally {
             lock.unlock();
         }

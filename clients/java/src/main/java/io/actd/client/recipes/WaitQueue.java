@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * etcd's Go package {@code concurrency}, so Java and Go applications can share a queue.
  */
 final class WaitQueue {
-    static final Duration FOR_EVER = Duration.ofDays(36_500);
+    static final Duration FOREVER = Duration.ofDays(36_500);
 
-    private static final AtomicLong NUMBERS = new AtomicLong();
+    private static final AtomicLong KEY_SEQUENCE = new AtomicLong();
 
     private final Store store;
     private final Session session;
@@ -48,68 +48,72 @@ final class WaitQueue {
 
     /** Joins the queue at its tail. Threads of one session get different keys, so each waits separately. */
     LockHandle join(String prefix, String value) throws InterruptedException {
-        var key = Bytes.of(prefix + Long.toHexString(session.lease()) + "-" + NUMBERS.incrementAndGet());
-        Result.Committed joined;
+        var key = Bytes.of(prefix + Long.toHexString(session.lease()) + "-" + KEY_SEQUENCE.incrementAndGet());
+        Result.TxnResult joined;
         try {
             joined = store.when(Keys.key(key).isAbsent())
-                    .then(Op.put(key, Bytes.of(value)).during(session))
+                    .then(Op.put(key, Bytes.of(value)).withSession(session))
                     .otherwise(Op.get(Keys.key(key)))
-                    .repeatable()
+                    .idempotent()
                     .commit();
         } catch (StoreException e) {
             // The key may have been written anyway, and would block all later waiters.
             LockHandle.deleteLater(store, session, Keys.key(key).exists());
-            throw reason(e);
+            throw translate(e);
         }
         long token = joined.succeeded()
                 ? joined.revision()
-                : joined.got(0).first().orElseThrow(SessionLostException::new).createRevision();
+                : joined.getResult(0)
+                        .first()
+                        .orElseThrow(SessionLostException::new)
+                        .createRevision();
         return new LockHandle(store, session, key, token);
     }
 
     /** Translates a failure of {@link Store} into what a lock throws for an interrupt or a lost session. */
-    StoreException reason(StoreException failure) throws InterruptedException {
+    StoreException translate(StoreException failure) throws InterruptedException {
         if (Thread.interrupted()) throw new InterruptedException();
-        boolean lost = failure instanceof LeaseNotFoundException || !session.isHeld();
+        boolean lost = failure instanceof LeaseNotFoundException || !session.isAlive();
         return lost ? new SessionLostException() : failure;
     }
 
     /** Decides from the waiters ahead whether a waiter may proceed. */
-    interface Ahead {
+    interface TurnPolicy {
         /** Returns null if the waiter may proceed, else the keys of which at least one must be deleted first. */
         @Nullable
-        Keys of(Result.Got ahead);
+        Keys blockingKeys(Result.GetResult ahead);
     }
 
     /**
      * Waits until it is this waiter's turn, and leaves the queue if that fails. Throws {@link SessionLostException} as
      * soon as the waiter's key is deleted, which may be long before the session notices a revoked lease.
      *
-     * @param reader reads the waiters that can block {@code place}
+     * @param reader reads the waiters that can block {@code waiter}
      * @return false on a timeout
      */
-    boolean await(LockHandle place, Op.Get reader, Ahead turn, long deadline) throws InterruptedException {
+    boolean await(LockHandle waiter, Op.Get reader, TurnPolicy policy, long deadline) throws InterruptedException {
         boolean reached = false;
         try {
             while (true) {
-                var seen = store.when(place.stillHeld())
-                        .then(reader.createdBefore(place.token()))
+                var seen = store.when(waiter.stillHeld())
+                        .then(reader.createdBefore(waiter.token()))
                         .commit();
                 if (!seen.succeeded()) throw new SessionLostException();
-                var ahead = seen.got(0);
-                var blocking = turn.of(ahead);
+                var ahead = seen.getResult(0);
+                var blocking = policy.blockingKeys(ahead);
                 if (blocking == null) {
-                    if (!session.isHeld()) throw new SessionLostException();
+                    if (!session.isAlive()) throw new SessionLostException();
                     reached = true;
                     return true;
                 }
-                if (!awaitAny(List.of(blocking, Keys.key(place.key())), seen.revision() + 1, Change::deleted, deadline))
+                if (!awaitAny(
+                        List.of(blocking, Keys.key(waiter.key())), seen.revision() + 1, Change::deleted, deadline))
                     return false;
             }
         } catch (StoreException e) {
-            throw reason(e);
+            throw translate(e);
         } finally {
-            if (!reached) place.close();
+            if (!reached) waiter.close();
         }
     }
 
@@ -129,17 +133,17 @@ final class WaitQueue {
         var happened = new CompletableFuture<Boolean>();
         var listener = new WatchListener() {
             @Override
-            public void changed(Change change) {
+            public void onChange(Change change) {
                 if (wanted.test(change)) happened.complete(true);
             }
 
             @Override
-            public void refreshed(Result.Got copy) {
+            public void onResync(Result.GetResult snapshot) {
                 happened.complete(true);
             }
 
             @Override
-            public void failed(StoreException cause) {
+            public void onError(StoreException cause) {
                 happened.completeExceptionally(cause);
             }
         };
@@ -148,7 +152,7 @@ final class WaitQueue {
             if (state == Session.State.LOST) happened.completeExceptionally(new SessionLostException());
         })) {
             for (var keys : ranges) watches.add(store.watch(keys, from, listener));
-            if (!session.isHeld()) throw new SessionLostException();
+            if (!session.isAlive()) throw new SessionLostException();
             return happened.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             return false;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 class RecipesTest extends ServerTest {
-    private static final Duration NOT_AT_ALL = Duration.ZERO;
+    private static final Duration NO_WAIT = Duration.ZERO;
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private Session session;
@@ -51,7 +51,8 @@ class RecipesTest extends ServerTest {
     }
 
     /** Runs {@code count} copies of the work at the same time, each with its own session, and returns their results. */
-    private <T> List<T> together(int count, java.util.function.Function<Session, Callable<T>> work) throws Exception {
+    private <T> List<T> runConcurrently(int count, java.util.function.Function<Session, Callable<T>> work)
+            throws Exception {
         var results = new ArrayList<T>();
         try (var pool = Executors.newVirtualThreadPerTaskExecutor()) {
             var tasks = new ArrayList<Callable<T>>();
@@ -67,18 +68,20 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_mutex_has_one_holder_at_a_time() throws Exception {
+    void contendedMutex_hasOneHolderAtATime() throws Exception {
         var within = new AtomicInteger();
-        var tokens = together(8, own -> () -> {
-            try (var hold = new InterProcessMutex(store, own, "mutex").acquire()) {
+        var tokens = runConcurrently(8, own -> () -> {
+            try (var handle = new InterProcessMutex(store, own, "mutex").acquire()) {
                 assertEquals(1, within.incrementAndGet());
-                var seen = store.get("mutex-count").map(item -> item.asLong()).orElse(0L);
-                assertTrue(store.when(hold.stillHeld())
+                var seen = store.get("mutex-count")
+                        .map(keyValue -> keyValue.asLong())
+                        .orElse(0L);
+                assertTrue(store.when(handle.stillHeld())
                         .then(put("mutex-count", "" + (seen + 1)))
                         .commit()
                         .succeeded());
                 within.decrementAndGet();
-                return hold.token();
+                return handle.token();
             }
         });
         assertEquals(8, store.get("mutex-count").orElseThrow().asLong());
@@ -87,35 +90,35 @@ class RecipesTest extends ServerTest {
 
     @Test
     @Tag("soak")
-    void a_holder_that_was_away_for_longer_than_its_session_can_not_write_any_more() throws Exception {
-        try (var cable = new TcpProxy(server.url());
-                var away = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(2)))) {
+    void holderSessionExpires_guardedWriteFails() throws Exception {
+        try (var proxy = new TcpProxy(server.url());
+                var away = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(2)))) {
             var old = new InterProcessMutex(away, away.session(Duration.ofSeconds(5)), "paused").acquire();
             var guarded = away.when(old.stillHeld()).then(put("paused-value", "old"));
             assertTrue(guarded.commit().succeeded());
-            cable.pause();
+            proxy.pause();
             try (var next = new InterProcessMutex(store, session, "paused").acquire()) {
                 assertFalse(old.isHeld());
                 assertTrue(next.token() > old.token());
                 store.when(next.stillHeld()).then(put("paused-value", "new")).commit();
-                cable.resume();
-                assertFalse(guarded.repeatable().commit().succeeded());
+                proxy.resume();
+                assertFalse(guarded.idempotent().commit().succeeded());
                 assertEquals("new", store.get("paused-value").orElseThrow().asString());
             }
         }
     }
 
     @Test
-    void every_recipe_fences_a_program_that_was_away_for_longer_than_its_session() throws Exception {
-        var life = Duration.ofSeconds(3);
+    void sessionExpires_everyRecipeFencesOldHolder() throws Exception {
+        var ttl = Duration.ofSeconds(3);
         var queue = new DistributedQueue(store, session, "away-queue");
         queue.put(Bytes.of(1));
-        try (var cable = new TcpProxy(server.url());
-                var away = Store.connect(cable.url());
-                var latch = new LeaderLatch(away, "away-latch", "old", life)) {
+        try (var proxy = new TcpProxy(server.url());
+                var away = Store.connect(proxy.url());
+                var latch = new LeaderLatch(away, "away-latch", "old", ttl)) {
             latch.await();
             long token = latch.token().orElseThrow();
-            var old = away.session(life);
+            var old = away.session(ttl);
             var fences = List.of(
                     latch.stillLeader().orElseThrow(),
                     new InterProcessReadWriteLock(away, old, "away-rw")
@@ -135,8 +138,8 @@ class RecipesTest extends ServerTest {
                     new FutureTask<>(() -> new DistributedDoubleBarrier(away, old, "away-barrier", 2).enter(LONG)));
             assertTrue(barrier.enter(LONG));
 
-            cable.pause();
-            try (var next = new LeaderLatch(store, "away-latch", "new", life)) {
+            proxy.pause();
+            try (var next = new LeaderLatch(store, "away-latch", "new", ttl)) {
                 next.await();
                 assertTrue(next.token().orElseThrow() > token);
                 assertFalse(latch.hasLeadership());
@@ -146,83 +149,83 @@ class RecipesTest extends ServerTest {
             assertTrue(queue.take(LONG).isPresent());
             assertTrue(barrier.leave(LONG));
             for (var fence : fences) assertFalse(store.when(fence).commit().succeeded());
-            cable.resume();
+            proxy.resume();
         }
     }
 
     @Test
-    void a_waiter_whose_key_is_gone_gets_no_lock() throws Exception {
+    void allLockKeysDeleted_waiterThrowsSessionLost() throws Exception {
         var mutex = new InterProcessMutex(store, session, "gone");
         mutex.acquire();
         var waiter = new FutureTask<>(() -> assertThrows(SessionLostException.class, mutex::acquire));
         Thread.startVirtualThread(waiter);
-        while (store.get(Op.get(prefix("gone/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
+        while (store.get(Op.get(prefix("gone/"))).keyValues().size() < 2) LockSupport.parkNanos(1_000_000);
         store.delete(Op.delete(prefix("gone/")));
         waiter.get(30, TimeUnit.SECONDS);
     }
 
     @Test
-    void etcdctl_shares_the_lock() throws Exception {
+    void mutex_excludesEtcdctlLock() throws Exception {
         var mutex = new InterProcessMutex(store, session, "shared");
-        var hold = mutex.acquire();
+        var handle = mutex.acquire();
         var etcdctl = new ProcessBuilder(
                         Etcd.binary("etcdctl"), "--endpoints=" + server.url(), "--dial-timeout=30s", "lock", "shared")
                 .start();
         try (var out = etcdctl.inputReader()) {
-            while (store.get(Op.get(prefix("shared/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
+            while (store.get(Op.get(prefix("shared/"))).keyValues().size() < 2) LockSupport.parkNanos(1_000_000);
             assertFalse(out.ready());
-            hold.close();
+            handle.close();
             assertTrue(out.readLine().startsWith("shared/"));
-            assertTrue(mutex.acquire(NOT_AT_ALL).isEmpty());
+            assertTrue(mutex.acquire(NO_WAIT).isEmpty());
         } finally {
             etcdctl.destroyForcibly();
         }
     }
 
     @Test
-    void waiting_ends_with_the_time_or_the_session_and_leaves_no_place_behind() throws Exception {
+    void timeoutOrLostSession_removesWaiterKey() throws Exception {
         var mutex = new InterProcessMutex(store, session, "taken");
-        var hold = mutex.acquire();
-        assertTrue(mutex.acquire(NOT_AT_ALL).isEmpty());
+        var handle = mutex.acquire();
+        assertTrue(mutex.acquire(NO_WAIT).isEmpty());
         assertTrue(mutex.acquire(Duration.ofMillis(50)).isEmpty());
-        var short_ = store.session();
+        var closingSession = store.session();
         var waiting = new CountDownLatch(1);
         var failure = new LinkedBlockingQueue<Throwable>();
         Thread.ofVirtual().start(() -> {
             waiting.countDown();
             failure.add(assertThrows(
-                    SessionLostException.class, () -> new InterProcessMutex(store, short_, "taken").acquire()));
+                    SessionLostException.class, () -> new InterProcessMutex(store, closingSession, "taken").acquire()));
         });
         waiting.await();
-        while (store.get(Op.get(prefix("taken/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
-        short_.close();
+        while (store.get(Op.get(prefix("taken/"))).keyValues().size() < 2) LockSupport.parkNanos(1_000_000);
+        closingSession.close();
         assertTrue(failure.poll(30, TimeUnit.SECONDS) instanceof SessionLostException);
-        assertEquals(1, store.get(Op.get(prefix("taken/"))).items().size());
-        assertTrue(hold.isHeld());
-        hold.close();
-        assertFalse(hold.isHeld());
-        mutex.acquire(NOT_AT_ALL).orElseThrow().close();
+        assertEquals(1, store.get(Op.get(prefix("taken/"))).keyValues().size());
+        assertTrue(handle.isHeld());
+        handle.close();
+        assertFalse(handle.isHeld());
+        mutex.acquire(NO_WAIT).orElseThrow().close();
     }
 
     @Test
-    void an_impossible_time_out_leaves_no_place_behind_and_a_very_long_one_waits() throws Exception {
+    void nullOrHugeTimeout_leavesLockUsable() throws Exception {
         var longest = Duration.ofSeconds(Long.MAX_VALUE);
         for (var lock : List.of(
                 new InterProcessMutex(store, session, "long"),
                 new InterProcessSemaphore(store, session, "long", 1),
                 new InterProcessReadWriteLock(store, session, "long").writeLock())) {
             assertThrows(NullPointerException.class, () -> lock.acquire(null));
-            var hold = lock.acquire(longest).orElseThrow();
+            var handle = lock.acquire(longest).orElseThrow();
             var next = new FutureTask<>(() -> lock.acquire(longest).orElseThrow());
             Thread.startVirtualThread(next);
-            while (store.get(Op.get(prefix("long/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
-            hold.close();
+            while (store.get(Op.get(prefix("long/"))).keyValues().size() < 2) LockSupport.parkNanos(1_000_000);
+            handle.close();
             next.get(30, TimeUnit.SECONDS).close();
         }
     }
 
     @Test
-    void an_interrupt_and_an_ended_session_are_reported_as_such() throws Exception {
+    void interruptOrClosedSession_throwsMatchingException() throws Exception {
         var mutex = new InterProcessMutex(store, session, "interrupted");
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, mutex::acquire);
@@ -233,34 +236,34 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void readers_share_and_a_writer_is_alone() throws Exception {
+    void readWriteLock_sharesReadsAndExcludesWrites() throws Exception {
         var lock = new InterProcessReadWriteLock(store, session, "rw");
         try (var one = lock.readLock().acquire();
-                var two = lock.readLock().acquire(NOT_AT_ALL).orElseThrow()) {
-            assertTrue(lock.writeLock().acquire(NOT_AT_ALL).isEmpty());
+                var two = lock.readLock().acquire(NO_WAIT).orElseThrow()) {
+            assertTrue(lock.writeLock().acquire(NO_WAIT).isEmpty());
         }
-        try (var alone = lock.writeLock().acquire(NOT_AT_ALL).orElseThrow()) {
-            assertTrue(lock.readLock().acquire(NOT_AT_ALL).isEmpty());
-            assertTrue(lock.writeLock().acquire(NOT_AT_ALL).isEmpty());
+        try (var alone = lock.writeLock().acquire(NO_WAIT).orElseThrow()) {
+            assertTrue(lock.readLock().acquire(NO_WAIT).isEmpty());
+            assertTrue(lock.writeLock().acquire(NO_WAIT).isEmpty());
         }
     }
 
     @Test
-    void several_locks_are_held_all_or_none() throws Exception {
+    void multiLock_acquiresAllOrNone() throws Exception {
         var a = new InterProcessMutex(store, session, "multi-a");
         var b = new InterProcessMutex(store, session, "multi-b");
         var both = new InterProcessMultiLock(List.of(a, b));
         try (var taken = b.acquire()) {
-            assertTrue(both.acquire(NOT_AT_ALL).isEmpty());
-            a.acquire(NOT_AT_ALL).orElseThrow().close();
+            assertTrue(both.acquire(NO_WAIT).isEmpty());
+            a.acquire(NO_WAIT).orElseThrow().close();
         }
-        both.acquire(NOT_AT_ALL).orElseThrow().forEach(LockHandle::close);
+        both.acquire(NO_WAIT).orElseThrow().forEach(LockHandle::close);
     }
 
     @Test
-    void a_semaphore_gives_no_more_than_its_permits() throws Exception {
+    void contendedSemaphore_neverExceedsPermits() throws Exception {
         var within = new AtomicInteger();
-        together(9, own -> () -> {
+        runConcurrently(9, own -> () -> {
             try (var permit = new InterProcessSemaphore(store, own, "permits", 3).acquire()) {
                 assertTrue(within.incrementAndGet() <= 3);
                 store.put("permits-work", "x");
@@ -270,7 +273,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void another_leader_follows_one_that_leaves() throws Exception {
+    void leaderCloses_nextCandidateLeads() throws Exception {
         try (var one = new LeaderLatch(store, "latch", "one", Duration.ofSeconds(5))) {
             one.await();
             try (var two = new LeaderLatch(store, "latch", "two", Duration.ofSeconds(5))) {
@@ -286,7 +289,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_leader_may_resign_from_within_its_task() throws Exception {
+    void taskClosesSelector_resigns() throws Exception {
         var resigned = new CountDownLatch(1);
         var selector = new LinkedBlockingQueue<LeaderSelector>();
         selector.add(new LeaderSelector(store, "resign", "one", Duration.ofSeconds(5), leadership -> {
@@ -300,7 +303,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void elections_do_not_follow_one_another_without_a_pause() throws Exception {
+    void taskFailsAtOnce_nextElectionIsDelayed() throws Exception {
         var begun = new LinkedBlockingQueue<Long>();
         try (var selector = new LeaderSelector(store, "hasty", "one", Duration.ofSeconds(5), leadership -> {
             begun.add(System.nanoTime());
@@ -313,7 +316,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void nobody_waits_for_a_closed_client_or_latch() throws Exception {
+    void clientClosed_cacheIsStaleAndLeadershipIsLost() throws Exception {
         var other = Store.connect(server.url());
         var cache = new TreeCache(other, prefix("closed/"));
         var latch = new LeaderLatch(other, "closed-latch", "one", Duration.ofSeconds(5));
@@ -327,7 +330,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void whoever_waits_for_leadership_hears_that_the_client_was_closed() throws Exception {
+    void clientClosed_awaitThrowsSessionLost() throws Exception {
         var other = Store.connect(server.url());
         try (var leader = new LeaderLatch(store, "lost-latch", "one", Duration.ofSeconds(5))) {
             leader.await();
@@ -342,10 +345,10 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_missing_argument_is_named_at_once() {
-        var life = Duration.ofSeconds(5);
+    void nullArgument_isNamedInException() {
+        var ttl = Duration.ofSeconds(5);
         for (var call : Map.<String, Executable>of(
-                        "id", () -> new LeaderLatch(store, "null", null, life),
+                        "id", () -> new LeaderLatch(store, "null", null, ttl),
                         "life", () -> new LeaderLatch(store, "null", "one", null),
                         "path", () -> new InterProcessMutex(store, session, null),
                         "session", () -> new InterProcessMutex(store, null, "null"),
@@ -357,7 +360,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_barrier_lets_all_go_at_once() throws Exception {
+    void barrierRemoved_releasesWaiter() throws Exception {
         var barrier = new DistributedBarrier(store, session, "barrier");
         barrier.setBarrier();
         assertFalse(barrier.waitOnBarrier(Duration.ofMillis(20)));
@@ -366,12 +369,12 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_double_barrier_begins_and_ends_rounds_together() throws Exception {
+    void doubleBarrier_synchronizesEveryRound() throws Exception {
         int members = 4;
         var rounds = 5;
         var within = new AtomicInteger[rounds];
         for (int i = 0; i < rounds; i++) within[i] = new AtomicInteger();
-        together(members, own -> () -> {
+        runConcurrently(members, own -> () -> {
             var barrier = new DistributedDoubleBarrier(store, own, "double", members);
             for (int i = 0; i < rounds; i++) {
                 if (i > 0) assertEquals(members, within[i - 1].get(), "a round began before the last one had ended");
@@ -387,73 +390,73 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_counter_counts_each_step_once() throws Exception {
+    void concurrentIncrements_areEachCountedOnce() throws Exception {
         var counter = new DistributedAtomicLong(store, "count");
-        var sums = together(10, own -> counter::incrementAndGet);
+        var sums = runConcurrently(10, own -> counter::incrementAndGet);
         assertEquals(10, counter.get());
         assertEquals(10, sums.stream().distinct().count());
     }
 
     @Test
-    void each_item_of_a_queue_is_finished_once_and_in_order() throws Exception {
+    void queueItems_areTakenInOrderAndCompletedOnce() throws Exception {
         var queue = new DistributedQueue(store, session, "queue");
         for (int i = 0; i < 20; i++) queue.put(Bytes.of(i));
-        try (var first = queue.take(NOT_AT_ALL).orElseThrow();
-                var second = queue.take(NOT_AT_ALL).orElseThrow()) {
+        try (var first = queue.take(NO_WAIT).orElseThrow();
+                var second = queue.take(NO_WAIT).orElseThrow()) {
             assertEquals(0, first.value().asLong());
             assertEquals(1, second.value().asLong());
         }
         assertEquals(
                 0,
-                queue.take(NOT_AT_ALL)
-                        .map(item -> {
-                            item.close();
-                            return item.value().asLong();
+                queue.take(NO_WAIT)
+                        .map(keyValue -> {
+                            keyValue.close();
+                            return keyValue.value().asLong();
                         })
                         .orElseThrow());
-        together(4, own -> () -> {
-            var mine = new DistributedQueue(store, own, "queue");
+        runConcurrently(4, own -> () -> {
+            var owned = new DistributedQueue(store, own, "queue");
             for (int i = 0; i < 5; i++) {
-                try (var item = mine.take(LONG).orElseThrow()) {
-                    assertTrue(item.done(put("queue-done/" + item.value(), "")));
-                    assertFalse(item.done());
+                try (var keyValue = owned.take(LONG).orElseThrow()) {
+                    assertTrue(keyValue.complete(put("queue-done/" + keyValue.value(), "")));
+                    assertFalse(keyValue.complete());
                 }
             }
             return true;
         });
-        assertEquals(20, store.get(Op.get(prefix("queue-done/"))).items().size());
+        assertEquals(20, store.get(Op.get(prefix("queue-done/"))).keyValues().size());
         assertTrue(queue.take(Duration.ofMillis(20)).isEmpty());
     }
 
     @Test
-    void a_cache_follows_and_tells_what_was_deleted_while_it_could_not_hear() throws Exception {
+    void compactedWhileDisconnected_cacheReportsDeletions() throws Exception {
         store.put("tree/1", "1");
         store.put("tree/2", "2");
-        var told = new LinkedBlockingQueue<String>();
-        try (var cable = new TcpProxy(server.url());
-                var other = Store.connect(cable.url());
+        var received = new LinkedBlockingQueue<String>();
+        try (var proxy = new TcpProxy(server.url());
+                var other = Store.connect(proxy.url());
                 var cache = new TreeCache(other, prefix("tree/"))) {
             cache.onChange(change -> {
                 throw new IllegalStateException("a failing listener must not affect the others");
             });
-            cache.onChange(change -> told.add(change.key() + (change.deleted() ? " gone" : "")));
+            cache.onChange(change -> received.add(change.key() + (change.deleted() ? " gone" : "")));
             assertTrue(cache.await(store.put("tree/3", "3"), LONG));
-            assertEquals(3, cache.items().size());
-            assertEquals("tree/3", told.poll(30, TimeUnit.SECONDS));
-            cable.rejectConnections();
+            assertEquals(3, cache.keyValues().size());
+            assertEquals("tree/3", received.poll(30, TimeUnit.SECONDS));
+            proxy.rejectConnections();
             while (cache.isCurrent()) LockSupport.parkNanos(1_000_000);
             store.delete("tree/1");
             store.compact(store.put("tree/2", "4"));
-            cable.acceptConnections();
-            assertEquals("tree/2", told.poll(30, TimeUnit.SECONDS));
-            assertEquals("tree/1 gone", told.poll(30, TimeUnit.SECONDS));
-            assertEquals(2, cache.items().size());
+            proxy.acceptConnections();
+            assertEquals("tree/2", received.poll(30, TimeUnit.SECONDS));
+            assertEquals("tree/1 gone", received.poll(30, TimeUnit.SECONDS));
+            assertEquals(2, cache.keyValues().size());
             assertTrue(cache.isCurrent());
         }
     }
 
     @Test
-    void addresses_are_registered_as_long_as_their_programs_live() throws Exception {
+    void registeredAddress_isListedUntilClosed() throws Exception {
         try (var registry = new ServiceRegistry(store, Duration.ofSeconds(5))) {
             var changed = new LinkedBlockingQueue<Boolean>();
             registry.onChange("billing", () -> changed.add(true));
@@ -471,20 +474,20 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
-    void a_presence_comes_back_after_its_session_was_lost() throws Exception {
-        try (var cable = new TcpProxy(server.url());
-                var other = Store.connect(cable.url());
-                var presence = new EphemeralKey(other, put("here", "yes"), Duration.ofSeconds(2))) {
-            cable.rejectConnections();
+    void sessionLost_ephemeralKeyIsWrittenAgain() throws Exception {
+        try (var proxy = new TcpProxy(server.url());
+                var other = Store.connect(proxy.url());
+                var ephemeralKey = new EphemeralKey(other, put("here", "yes"), Duration.ofSeconds(2))) {
+            proxy.rejectConnections();
             while (store.get("here").isPresent()) LockSupport.parkNanos(1_000_000);
-            cable.acceptConnections();
+            proxy.acceptConnections();
             while (store.get("here").isEmpty()) LockSupport.parkNanos(1_000_000);
         }
         assertTrue(store.get("here").isEmpty());
     }
 
     @Test
-    void a_setting_has_its_newest_valid_value() throws Exception {
+    void liveSetting_keepsLatestValidValue() throws Exception {
         store.put("config/limit", "50");
         var changed = new LinkedBlockingQueue<String>();
         try (var config = new LiveConfiguration(store, "config/")) {
@@ -506,14 +509,14 @@ class RecipesTest extends ServerTest {
     void waitersKeyIsDeleted_failsAtOnce() throws Exception {
         var line = new WaitQueue(store, session);
         var holder = line.join("deleted/", "");
-        var place = line.join("deleted/", "");
-        WaitQueue.Ahead deleteOwnKeyAndWait = ahead -> {
-            store.when().then(Op.delete(Keys.key(place.key()))).commit();
+        var waiter = line.join("deleted/", "");
+        WaitQueue.TurnPolicy deleteOwnKeyAndWait = ahead -> {
+            store.when().then(Op.delete(Keys.key(waiter.key()))).commit();
             return Keys.key(holder.key());
         };
         assertThrows(
                 SessionLostException.class,
                 () -> line.await(
-                        place, Op.get(Keys.prefix("deleted/")), deleteOwnKeyAndWait, WaitQueue.deadline(LONG)));
+                        waiter, Op.get(Keys.prefix("deleted/")), deleteOwnKeyAndWait, WaitQueue.deadline(LONG)));
     }
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The system clock plus an offset that a test can increase. To the member, that looks like a pause of its process. */
 final class AdvancingClock implements Clock {
-    private final Clock machine = Clock.system();
+    private final Clock system = Clock.system();
     private final AtomicLong aheadNanos = new AtomicLong();
 
     void advance(Duration time) {
@@ -16,16 +16,16 @@ final class AdvancingClock implements Clock {
 
     @Override
     public long nanoTime() {
-        return machine.nanoTime() + aheadNanos.get();
+        return system.nanoTime() + aheadNanos.get();
     }
 
     @Override
     public long epochMillis() {
-        return machine.epochMillis();
+        return system.epochMillis();
     }
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        machine.schedule(delay, task);
+        system.schedule(delay, task);
     }
 }

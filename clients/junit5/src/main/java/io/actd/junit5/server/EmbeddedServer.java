@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * must match.
  */
 public final class EmbeddedServer {
-    private static final Duration EXPIRY = Duration.ofSeconds(5);
+    private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(5);
 
-    private final PartitionableNetwork severed = new PartitionableNetwork();
+    private final PartitionableNetwork partitionable = new PartitionableNetwork();
     private final AdvancingClock clock = new AdvancingClock();
     private final Node node;
 
@@ -52,7 +52,7 @@ public final class EmbeddedServer {
 
             @Override
             public PeerNetwork network(PeerNetwork network) {
-                return severed.around(network);
+                return partitionable.wrap(network);
             }
 
             @Override
@@ -66,13 +66,13 @@ public final class EmbeddedServer {
     }
 
     /** Whether the member is the leader. */
-    public boolean leads() {
+    public boolean isLeader() {
         return node.isLeader();
     }
 
     /** With {@code true}, drops all messages from and to other members; with {@code false}, stops doing so. */
-    public void cutOff(boolean cut) {
-        severed.cut(cut);
+    public void setPartitioned(boolean partitioned) {
+        partitionable.setPartitioned(partitioned);
     }
 
     /**
@@ -84,28 +84,28 @@ public final class EmbeddedServer {
      */
     public void advanceClock(Duration time) {
         var member = node.member();
-        List<Long> leases = leads()
+        List<Long> leases = isLeader()
                 ? member.state().leases().all().stream().map(LeaseInfo::leaseId).toList()
                 : List.of();
-        long deadline = System.nanoTime() + EXPIRY.toNanos();
+        long deadline = System.nanoTime() + EXPIRY_TIMEOUT.toNanos();
         // A new leader responds only after it has started the lease timers.
-        if (!leases.isEmpty()) isEnding(member, leases.getFirst(), deadline);
+        if (!leases.isEmpty()) isExpiring(member, leases.getFirst(), deadline);
         clock.advance(time);
         for (long lease : leases) {
-            while (System.nanoTime() - deadline < 0 && isEnding(member, lease, deadline))
+            while (System.nanoTime() - deadline < 0 && isExpiring(member, lease, deadline))
                 LockSupport.parkNanos(1_000_000);
         }
     }
 
     /** True unless the leader reports that the lease is gone or has at least a second left. */
-    private static boolean isEnding(LeaseApi leader, long lease, long deadlineNanos) {
-        var ending = new CompletableFuture<Boolean>();
+    private static boolean isExpiring(LeaseApi leader, long lease, long deadlineNanos) {
+        var stopping = new CompletableFuture<Boolean>();
         leader.timeToLive(
                 lease,
                 false,
-                outcome -> ending.complete(
+                outcome -> stopping.complete(
                         !(outcome instanceof Outcome.Success(LeaseTimeToLiveResponse left)) || left.getTTL() == 0));
-        return ending.completeOnTimeout(true, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+        return stopping.completeOnTimeout(true, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .join();
     }
 

@@ -9,13 +9,13 @@ import java.util.Collection;
 
 /** Wraps a member's peer network. While partitioned, it drops every message in both directions. */
 final class PartitionableNetwork {
-    private volatile boolean cut;
+    private volatile boolean partitioned;
 
-    void cut(boolean cut) {
-        this.cut = cut;
+    void setPartitioned(boolean partitioned) {
+        this.partitioned = partitioned;
     }
 
-    PeerNetwork around(PeerNetwork network) {
+    PeerNetwork wrap(PeerNetwork network) {
         return (guardian, self, listener) -> outward(network.open(guardian, self, inward(listener)));
     }
 
@@ -23,7 +23,7 @@ final class PartitionableNetwork {
         return new PeerListener() {
             @Override
             public void onMessage(PeerMessage message) {
-                if (!cut) listener.onMessage(message);
+                if (!partitioned) listener.onMessage(message);
             }
 
             @Override
@@ -42,7 +42,7 @@ final class PartitionableNetwork {
         return new PeerTransport() {
             @Override
             public void send(PeerMessage message) {
-                if (!cut) transport.send(message);
+                if (!partitioned) transport.send(message);
             }
 
             @Override

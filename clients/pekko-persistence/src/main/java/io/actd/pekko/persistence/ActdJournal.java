@@ -32,12 +32,12 @@ import scala.jdk.javaapi.FutureConverters;
  */
 public final class ActdJournal extends AsyncWriteJournal {
     /** etcd rejects transactions with more than 128 operations, and requests of more than 1.5 MiB. */
-    private static final int MOST_WRITES = 100;
+    private static final int MAX_WRITES_PER_TXN = 100;
 
-    private static final int MOST_BYTES = 1 << 20;
-    private static final int PAGE = 100;
+    private static final int MAX_BYTES_PER_TXN = 1 << 20;
+    private static final int PAGE_SIZE = 100;
 
-    private record Written(Bytes key, Bytes value, long first, long last) {}
+    private record SerializedWrite(Bytes key, Bytes value, long first, long last) {}
 
     private final AsyncStore store;
     private final Serialization serialization;
@@ -57,8 +57,8 @@ public final class ActdJournal extends AsyncWriteJournal {
         return "%016x".formatted(sequence);
     }
 
-    private static long number(KeyValue item) {
-        return Long.parseLong(item.asString(), 16);
+    private static long number(KeyValue keyValue) {
+        return Long.parseLong(keyValue.asString(), 16);
     }
 
     private Keys highest(String id) {
@@ -76,23 +76,23 @@ public final class ActdJournal extends AsyncWriteJournal {
     @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
         var results = new ArrayList<Optional<Exception>>();
-        var batches = new ArrayList<List<Written>>();
+        var batches = new ArrayList<List<SerializedWrite>>();
         long bytes = 0;
         String id = "";
         for (var message : messages) {
             id = message.persistenceId();
-            Written written;
+            SerializedWrite written;
             try {
                 var value = Bytes.of(serialization.serialize(message).get());
                 var key = Bytes.of(events(id) + number(message.highestSequenceNr()));
-                written = new Written(key, value, message.lowestSequenceNr(), message.highestSequenceNr());
+                written = new SerializedWrite(key, value, message.lowestSequenceNr(), message.highestSequenceNr());
             } catch (Exception e) { // Scala also throws checked ones
                 results.add(Optional.of(e)); // Pekko rejects these events, and continues
                 continue;
             }
             results.add(Optional.empty());
             bytes += written.value.length();
-            if (batches.isEmpty() || batches.getLast().size() == MOST_WRITES || bytes > MOST_BYTES) {
+            if (batches.isEmpty() || batches.getLast().size() == MAX_WRITES_PER_TXN || bytes > MAX_BYTES_PER_TXN) {
                 batches.add(new ArrayList<>());
                 bytes = written.value.length();
             }
@@ -106,22 +106,27 @@ public final class ActdJournal extends AsyncWriteJournal {
         return FutureConverters.asScala(done.thenApply(all -> results));
     }
 
-    private CompletionStage<Result.Committed> write(String id, List<Written> batch) {
+    private CompletionStage<Result.TxnResult> write(String id, List<SerializedWrite> batch) {
         var last = batch.getLast();
         var below = new Condition(
-                highest(id), Condition.Of.VALUE, Condition.Is.LESS, 0, Bytes.of(number(batch.getFirst().first)));
+                highest(id),
+                Condition.Target.VALUE,
+                Condition.Operator.LESS,
+                0,
+                Bytes.of(number(batch.getFirst().first)));
         var ops = new ArrayList<Op>();
         for (var write : batch) ops.add(Op.put(write.key, write.value));
         ops.add(Op.put(highest(id).from(), Bytes.of(number(last.last))));
         return store.when(below)
                 .then(ops.toArray(Op[]::new))
                 .otherwise(Op.get(Keys.key(last.key)))
-                .repeatable()
+                .idempotent()
                 .commit()
                 .thenApply(done -> {
-                    boolean mine = !done.succeeded()
-                            && done.got(0).first().map(KeyValue::value).equals(Optional.of(last.value));
-                    if (done.succeeded() || mine) return done; // in the second case the first response was lost
+                    boolean alreadyWritten = !done.succeeded()
+                            && done.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value));
+                    if (done.succeeded() || alreadyWritten)
+                        return done; // in the second case the first response was lost
                     throw new ConcurrentModificationException(
                             "another writer has written events of " + id + " from " + batch.getFirst().first + " on");
                 });
@@ -134,11 +139,11 @@ public final class ActdJournal extends AsyncWriteJournal {
         return FutureConverters.asScala(store.when(key.isAbsent())
                 .then(Op.put(key.from(), Bytes.of(number(0))))
                 .otherwise(Op.get(key))
-                .repeatable()
+                .idempotent()
                 .commit()
                 .thenApply(done -> done.succeeded()
                         ? 0L
-                        : done.got(0).first().map(ActdJournal::number).orElse(0L)));
+                        : done.getResult(0).first().map(ActdJournal::number).orElse(0L)));
     }
 
     @Override
@@ -151,14 +156,19 @@ public final class ActdJournal extends AsyncWriteJournal {
                 .then(Op.get(highest(id)), Op.get(deleted(id)))
                 .commit()
                 .thenCompose(known -> {
-                    long highest = known.got(0).first().map(ActdJournal::number).orElse(0L);
-                    long before = known.got(1).first().map(ActdJournal::number).orElse(0L);
+                    long highest =
+                            known.getResult(0).first().map(ActdJournal::number).orElse(0L);
+                    long before =
+                            known.getResult(1).first().map(ActdJournal::number).orElse(0L);
                     long end = Math.max(before, Math.min(to, highest));
                     var events = Keys.range(Bytes.of(events(id)), Bytes.of(events(id) + number(end + 1)));
-                    long seen = known.got(1).first().map(KeyValue::modRevision).orElse(0L);
+                    long seen = known.getResult(1)
+                            .first()
+                            .map(KeyValue::modRevision)
+                            .orElse(0L);
                     return store.when(deleted(id).hasModRevision(seen))
                             .then(Op.put(deleted(id).from(), Bytes.of(number(end))), Op.delete(events))
-                            .repeatable()
+                            .idempotent()
                             .commit();
                 })
                 .thenCompose(done -> done.succeeded() ? CompletableFuture.completedStage(null) : deleteTo(id, to));
@@ -180,12 +190,12 @@ public final class ActdJournal extends AsyncWriteJournal {
     private CompletionStage<@Nullable Void> page(
             String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
         var rest = Keys.range(Bytes.of(events(id) + number(from)), Bytes.of(events(id) + "g"));
-        return store.get(Op.get(rest).limit(PAGE)).thenCompose(page -> {
+        return store.get(Op.get(rest).limit(PAGE_SIZE)).thenCompose(page -> {
             long next = from;
             long left = max;
-            for (var item : page.items()) {
+            for (var keyValue : page.keyValues()) {
                 var write = serialization
-                        .deserialize(item.value().toByteArray(), AtomicWrite.class)
+                        .deserialize(keyValue.value().toByteArray(), AtomicWrite.class)
                         .get();
                 for (var event : CollectionConverters.asJava(write.payload())) {
                     if (event.sequenceNr() < from) continue;
@@ -195,7 +205,7 @@ public final class ActdJournal extends AsyncWriteJournal {
                     next = event.sequenceNr() + 1;
                 }
             }
-            return page.isPartial() ? page(id, next, to, left, replay) : CompletableFuture.completedStage(null);
+            return page.hasMore() ? page(id, next, to, left, replay) : CompletableFuture.completedStage(null);
         });
     }
 }

@@ -45,8 +45,8 @@ public final class ActdSnapshotStore extends SnapshotStore {
         return prefix + id + "\0" + "%016x".formatted(sequence);
     }
 
-    private static long sequence(KeyValue item) {
-        var key = item.key().toString();
+    private static long sequence(KeyValue keyValue) {
+        var key = keyValue.key().toString();
         return Long.parseLong(key.substring(key.length() - 16), 16);
     }
 
@@ -61,7 +61,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
             return FutureConverters.asScala(CompletableFuture.completedStage(Optional.empty()));
         var keys = range(id, criteria.minSequenceNr(), criteria.maxSequenceNr());
         return FutureConverters.asScala(store.get(Op.get(keys).keysOnly())
-                .thenCompose(found -> newest(id, found.items().reversed(), criteria)));
+                .thenCompose(found -> newest(id, found.keyValues().reversed(), criteria)));
     }
 
     private CompletionStage<Optional<SelectedSnapshot>> newest(
@@ -70,7 +70,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
         var candidate = newestFirst.getFirst();
         var others = newestFirst.subList(1, newestFirst.size());
         return store.get(Op.get(Keys.key(candidate.key()))).thenCompose(found -> {
-            var payload = found.first().map(item -> Payload.of(item.value()));
+            var payload = found.first().map(keyValue -> Payload.of(keyValue.value()));
             var metadata = new SnapshotMetadata(
                     id, sequence(candidate), payload.map(Payload::time).orElse(0L));
             if (payload.isEmpty() || !criteria.matches(metadata)) return newest(id, others, criteria);
@@ -85,7 +85,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
                 .bytes();
         var key = Bytes.of(key(metadata.persistenceId(), metadata.sequenceNr()));
         return FutureConverters.asScala(
-                store.when().then(Op.put(key, value)).repeatable().commit().handle((done, failure) -> {
+                store.when().then(Op.put(key, value)).idempotent().commit().handle((done, failure) -> {
                     if (failure == null) return null;
                     var cause = failure instanceof CompletionException && failure.getCause() != null
                             ? failure.getCause()
@@ -94,9 +94,8 @@ public final class ActdSnapshotStore extends SnapshotStore {
                             && TOO_LARGE
                                     .matcher(String.valueOf(cause.getMessage()))
                                     .find())
-                        throw new IllegalArgumentException(
-                                "a snapshot of " + value.length()
-                                        + " bytes exceeds the server's --max-request-bytes (1.5 MiB by default)");
+                        throw new IllegalArgumentException("a snapshot of " + value.length()
+                                + " bytes exceeds the server's --max-request-bytes (1.5 MiB by default)");
                     throw new CompletionException(cause);
                 }));
     }
@@ -105,7 +104,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
         var key = key(metadata.persistenceId(), metadata.sequenceNr());
         return FutureConverters.asScala(
-                store.when().then(Op.delete(key)).repeatable().commit().thenApply(done -> null));
+                store.when().then(Op.delete(key)).idempotent().commit().thenApply(done -> null));
     }
 
     @Override
@@ -115,16 +114,16 @@ public final class ActdSnapshotStore extends SnapshotStore {
         var keys = range(id, criteria.minSequenceNr(), criteria.maxSequenceNr());
         if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
             return FutureConverters.asScala(
-                    store.when().then(Op.delete(keys)).repeatable().commit().thenApply(done -> null));
-        return FutureConverters.asScala(store.copy(keys).thenCompose(found -> {
+                    store.when().then(Op.delete(keys)).idempotent().commit().thenApply(done -> null));
+        return FutureConverters.asScala(store.getAll(keys).thenCompose(found -> {
             CompletionStage<@Nullable Void> all = CompletableFuture.completedStage(null);
-            for (var item : found.items()) {
+            for (var keyValue : found.keyValues()) {
                 var metadata = new SnapshotMetadata(
-                        id, sequence(item), Payload.of(item.value()).time());
+                        id, sequence(keyValue), Payload.of(keyValue.value()).time());
                 if (!criteria.matches(metadata)) continue;
-                var one = Keys.key(item.key());
+                var one = Keys.key(keyValue.key());
                 all = all.thenCompose(before ->
-                        store.when().then(Op.delete(one)).repeatable().commit().thenApply(done -> null));
+                        store.when().then(Op.delete(one)).idempotent().commit().thenApply(done -> null));
             }
             return all;
         }));

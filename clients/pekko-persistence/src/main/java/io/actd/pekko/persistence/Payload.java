@@ -20,7 +20,7 @@ import org.apache.pekko.serialization.Serializers;
  * @param writer the random ID of the plugin instance that wrote a durable state
  */
 record Payload(long time, String tag, int serializer, String manifest, Bytes object, long revision, long writer) {
-    private static final byte LAYOUT = 2;
+    private static final byte FORMAT_VERSION = 2;
 
     static Payload none(String tag) {
         return new Payload(System.currentTimeMillis(), tag, 0, "", Bytes.EMPTY, 0, 0);
@@ -42,7 +42,7 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
         return new Payload(time, tag, serializer, manifest, object, newRevision, newWriter);
     }
 
-    boolean isNothing() {
+    boolean isEmpty() {
         return serializer == 0 && object.length() == 0;
     }
 
@@ -55,7 +55,7 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
     Bytes bytes() {
         var bytes = new ByteArrayOutputStream(object.length() + 64);
         try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(LAYOUT);
+            out.writeByte(FORMAT_VERSION);
             out.writeLong(revision);
             out.writeLong(writer);
             out.writeLong(time);
@@ -71,10 +71,11 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
 
     static Payload of(Bytes bytes) {
         try (var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
-            byte layout = in.readByte();
-            if (layout > LAYOUT) throw new IOException("written by a newer version, layout " + layout);
-            long revision = layout >= 2 ? in.readLong() : 0;
-            long writer = layout >= 2 ? in.readLong() : 0;
+            byte formatVersion = in.readByte();
+            if (formatVersion > FORMAT_VERSION)
+                throw new IOException("written by a newer version, layout " + formatVersion);
+            long revision = formatVersion >= 2 ? in.readLong() : 0;
+            long writer = formatVersion >= 2 ? in.readLong() : 0;
             return new Payload(
                     in.readLong(),
                     in.readUTF(),

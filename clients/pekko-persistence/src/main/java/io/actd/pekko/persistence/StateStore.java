@@ -40,16 +40,16 @@ import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
  * only the newest value.
  */
 final class StateStore implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
-    private static final char END = '\0';
-    private static final int AT_ONCE = 8;
-    private static final long NEWEST = 0;
+    private static final char SEPARATOR = '\0';
+    private static final int PARALLELISM = 8;
+    private static final long LATEST_REVISION = 0;
 
     private final AsyncStore store;
     private final Serialization serialization;
     private final String states;
     private final String tags;
     private final long writer = new SecureRandom().nextLong();
-    private final PerIdSequencer inOrder = new PerIdSequencer();
+    private final PerIdSequencer sequencer = new PerIdSequencer();
 
     StateStore(ExtendedActorSystem system) {
         var shared = ActdStore.get(system);
@@ -61,11 +61,10 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
 
     @Override
     public CompletionStage<GetObjectResult<Object>> getObject(String id) {
-        return inOrder.then(id, () -> store.get(states + id)).thenApply(found -> {
+        return sequencer.then(id, () -> store.get(states + id)).thenApply(found -> {
             if (found.isEmpty()) return new GetObjectResult<>(Optional.empty(), 0);
             var payload = Payload.of(found.get().value());
-            Optional<Object> state =
-                    payload.isNothing() ? Optional.empty() : Optional.of(payload.object(serialization));
+            Optional<Object> state = payload.isEmpty() ? Optional.empty() : Optional.of(payload.object(serialization));
             return new GetObjectResult<>(state, found.get().version());
         });
     }
@@ -92,17 +91,17 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
      * If a command was stashed behind a delete, Pekko 1.2.1 to 1.7.0 reuse the revision of that delete. From then on,
      * the actor's revision lags behind the key's version.
      */
-    private boolean continuesOwn(Payload old, long revision) {
+    private boolean continuesOwnWrites(Payload old, long revision) {
         return old.writer() == writer
-                && (revision == old.revision() + 1 || (old.isNothing() && revision <= old.revision()));
+                && (revision == old.revision() + 1 || (old.isEmpty() && revision <= old.revision()));
     }
 
     /** @param change makes the new payload from the tag of the stored one */
     private CompletionStage<Done> write(String id, long revision, Function<String, Payload> change) {
-        return inOrder.then(id, () -> store.get(states + id).thenCompose(found -> {
+        return sequencer.then(id, () -> store.get(states + id).thenCompose(found -> {
             var old = found.map(state -> Payload.of(state.value())).orElse(Payload.none(""));
             long stored = found.map(KeyValue::version).orElse(0L);
-            if (revision != stored + 1 && !continuesOwn(old, revision)) {
+            if (revision != stored + 1 && !continuesOwnWrites(old, revision)) {
                 throw new ConcurrentModificationException(
                         "revision " + revision + " of " + id + " does not follow what is stored, revision " + stored);
             }
@@ -120,11 +119,13 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         var txn = store.when(key.hasModRevision(modRevision))
                 .then(Op.put(key.from(), value))
                 .otherwise(Op.get(key));
-        if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + END + id, ""));
-        if (!oldTag.isEmpty() && !oldTag.equals(payload.tag())) txn = txn.then(Op.delete(tags + oldTag + END + id));
-        return txn.repeatable().commit().thenApply(done -> {
+        if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + SEPARATOR + id, ""));
+        if (!oldTag.isEmpty() && !oldTag.equals(payload.tag()))
+            txn = txn.then(Op.delete(tags + oldTag + SEPARATOR + id));
+        return txn.idempotent().commit().thenApply(done -> {
             // The key already has this value if the first response was lost.
-            if (done.succeeded() || done.got(0).first().map(KeyValue::value).equals(Optional.of(value)))
+            if (done.succeeded()
+                    || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value)))
                 return Done.getInstance();
             throw new ConcurrentModificationException("another writer has changed " + id);
         });
@@ -137,8 +138,8 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     }
 
     private Source<DurableStateChange<Object>, NotUsed> read(
-            Source<KeyValue, NotUsed> pointers, String tag, long revision) {
-        return pointers.mapAsync(AT_ONCE, pointer -> load(pointer, tag, revision))
+            Source<KeyValue, NotUsed> tagIndex, String tag, long revision) {
+        return tagIndex.mapAsync(PARALLELISM, indexEntry -> load(indexEntry, tag, revision))
                 .filter(Optional::isPresent)
                 .map(Optional::get);
     }
@@ -147,17 +148,17 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
      * Loads a state; empty if it has changed since its tag index entry was written, because the later change has its
      * own entry.
      */
-    private CompletionStage<Optional<DurableStateChange<Object>>> load(KeyValue pointer, String tag, long revision) {
-        var name = pointer.key().toString();
-        var id = name.substring(name.indexOf(END) + 1);
+    private CompletionStage<Optional<DurableStateChange<Object>>> load(KeyValue indexEntry, String tag, long revision) {
+        var name = indexEntry.key().toString();
+        var id = name.substring(name.indexOf(SEPARATOR) + 1);
         return store.get(Op.get(states + id).at(revision)).thenApply(found -> found.first()
-                .filter(state -> state.modRevision() == pointer.modRevision())
+                .filter(state -> state.modRevision() == indexEntry.modRevision())
                 .flatMap(state -> {
                     var payload = Payload.of(state.value());
                     var offset = new Sequence(state.modRevision());
                     if (!payload.tag().equals(tag)) return Optional.empty();
                     return Optional.of(
-                            payload.isNothing()
+                            payload.isEmpty()
                                     ? new DeletedDurableState<>(id, state.version(), offset, payload.time())
                                     : new UpdatedDurableState<>(
                                             id,
@@ -168,42 +169,46 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                 }));
     }
 
-    private static Source<KeyValue, NotUsed> after(Result.Got copy, long offset) {
-        return Source.from(copy.items().stream()
-                .filter(pointer -> pointer.modRevision() > offset)
+    private static Source<KeyValue, NotUsed> after(Result.GetResult snapshot, long offset) {
+        return Source.from(snapshot.keyValues().stream()
+                .filter(indexEntry -> indexEntry.modRevision() > offset)
                 .sorted(Comparator.comparingLong(KeyValue::modRevision))
                 .toList());
     }
 
-    private Keys pointers(String tag) {
-        return Keys.prefix(tags + tag + END);
+    private Keys tagIndex(String tag) {
+        return Keys.prefix(tags + tag + SEPARATOR);
     }
 
     @Override
     public Source<DurableStateChange<Object>, NotUsed> currentChanges(String tag, Offset offset) {
         long from = revision(offset);
-        return Source.lazyCompletionStage(() -> store.copy(pointers(tag)))
+        return Source.lazyCompletionStage(() -> store.getAll(tagIndex(tag)))
                 .mapMaterializedValue(ready -> NotUsed.getInstance())
-                .flatMapConcat(copy -> read(after(copy, from), tag, copy.revision()));
+                .flatMapConcat(snapshot -> read(after(snapshot, from), tag, snapshot.revision()));
     }
 
     @Override
     public Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
         long from = revision(offset);
-        return Source.lazyCompletionStage(() -> store.copy(pointers(tag)))
+        return Source.lazyCompletionStage(() -> store.getAll(tagIndex(tag)))
                 .mapMaterializedValue(ready -> NotUsed.getInstance())
-                .flatMapConcat(copy ->
-                        read(after(copy, from).concatLazy(follow(pointers(tag), copy.revision())), tag, NEWEST));
+                .flatMapConcat(snapshot -> read(
+                        after(snapshot, from).concatLazy(follow(tagIndex(tag), snapshot.revision())),
+                        tag,
+                        LATEST_REVISION));
     }
 
     private Source<KeyValue, NotUsed> follow(Keys keys, long since) {
-        return Source.<KeyValue>queue(AT_ONCE, OverflowStrategy.backpressure()).mapMaterializedValue(queue -> {
-            store.watch(keys, since + 1, new Pointers(queue, since)).whenComplete((watch, failure) -> {
-                if (failure != null) queue.fail(failure);
-                else queue.watchCompletion().whenComplete((done, end) -> close(watch));
-            });
-            return NotUsed.getInstance();
-        });
+        return Source.<KeyValue>queue(PARALLELISM, OverflowStrategy.backpressure())
+                .mapMaterializedValue(queue -> {
+                    store.watch(keys, since + 1, new TagIndexListener(queue, since))
+                            .whenComplete((watch, failure) -> {
+                                if (failure != null) queue.fail(failure);
+                                else queue.watchCompletion().whenComplete((done, end) -> close(watch));
+                            });
+                    return NotUsed.getInstance();
+                });
     }
 
     private static void close(Watch watch) {
@@ -211,36 +216,36 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     }
 
     /** Offers changes to the stream's queue and blocks on backpressure, which a watch listener may do. */
-    private static final class Pointers implements WatchListener {
+    private static final class TagIndexListener implements WatchListener {
         private final SourceQueueWithComplete<KeyValue> queue;
         private long last;
 
-        Pointers(SourceQueueWithComplete<KeyValue> queue, long since) {
+        TagIndexListener(SourceQueueWithComplete<KeyValue> queue, long since) {
             this.queue = queue;
             this.last = since;
         }
 
         @Override
-        public void changed(Change change) {
-            if (!change.deleted()) offer(change.item());
+        public void onChange(Change change) {
+            if (!change.deleted()) offer(change.keyValue());
         }
 
-        private void offer(KeyValue pointer) {
-            last = Math.max(last, pointer.modRevision());
-            queue.offer(pointer).toCompletableFuture().join();
+        private void offer(KeyValue indexEntry) {
+            last = Math.max(last, indexEntry.modRevision());
+            queue.offer(indexEntry).toCompletableFuture().join();
         }
 
         @Override
-        public void refreshed(Result.Got copy) {
+        public void onResync(Result.GetResult snapshot) {
             long seen = last;
-            copy.items().stream()
-                    .filter(pointer -> pointer.modRevision() > seen)
+            snapshot.keyValues().stream()
+                    .filter(indexEntry -> indexEntry.modRevision() > seen)
                     .sorted(Comparator.comparingLong(KeyValue::modRevision))
                     .forEach(this::offer);
         }
 
         @Override
-        public void failed(StoreException cause) {
+        public void onError(StoreException cause) {
             queue.fail(cause);
         }
     }

@@ -67,7 +67,7 @@ class JournalIT {
     }
 
     @Test
-    void events_come_back_in_order_and_only_those_of_the_same_id() throws Exception {
+    void replay_returnsOwnEventsInOrder() throws Exception {
         var one = Ledger.of(system, "p-1");
         var ten = Ledger.of(system, "p-10");
         assertEquals(1, Ledger.write(one, "a"));
@@ -81,7 +81,7 @@ class JournalIT {
     }
 
     @Test
-    void a_long_history_is_read_in_pages() throws Exception {
+    void replayOverSeveralPages_returnsAllEvents() throws Exception {
         var ledger = Ledger.of(system, "long");
         var events = IntStream.range(0, 500).mapToObj(i -> "e" + i).toList();
         for (var event : events) ledger.tell(new Ledger.Write(List.of(event)), ActorRef.noSender());
@@ -91,7 +91,7 @@ class JournalIT {
     }
 
     @Test
-    void numbers_go_on_after_events_were_deleted() throws Exception {
+    void eventsDeleted_sequenceNumbersContinue() throws Exception {
         var ledger = Ledger.of(system, "deleted");
         Ledger.write(ledger, "a", "b", "c");
         Ledger.write(ledger, "d");
@@ -104,7 +104,7 @@ class JournalIT {
     }
 
     @Test
-    void an_event_without_a_serializer_is_rejected_and_the_actor_goes_on() throws Exception {
+    void unserializableEvent_isRejectedAndActorContinues() throws Exception {
         var ledger = Ledger.of(system, "rejected");
         ledger.tell(new Ledger.Write(List.of(new Object())), ActorRef.noSender());
         Ledger.write(ledger, "a");
@@ -113,7 +113,7 @@ class JournalIT {
     }
 
     @Test
-    void snapshots_are_overwritten_chosen_by_time_and_deleted_singly() throws Exception {
+    void snapshots_areOverwrittenSelectedByTimeAndDeleted() throws Exception {
         var ledger = Ledger.of(system, "times");
         Ledger.write(ledger, "a");
         Ledger.ask(ledger, new Ledger.Save("old"));
@@ -129,7 +129,7 @@ class JournalIT {
     }
 
     @Test
-    void a_second_writer_of_the_same_id_is_refused() throws Exception {
+    void staleWriterOfSameId_isRejected() throws Exception {
         var old = Ledger.of(system, "twice");
         Ledger.write(old, "a");
         var next = Ledger.of(system, "twice");
@@ -141,7 +141,7 @@ class JournalIT {
     }
 
     @Test
-    void the_newest_snapshot_saves_reading_what_it_knows() throws Exception {
+    void recovery_startsFromNewestMatchingSnapshot() throws Exception {
         var ledger = Ledger.of(system, "snap");
         Ledger.write(ledger, "a");
         assertEquals("done", Ledger.ask(ledger, new Ledger.Save("1")));
@@ -151,16 +151,16 @@ class JournalIT {
         assertEquals(List.of("snapshot 2", "c"), replayed("snap", Recovery.create()));
         var older = SnapshotSelectionCriteria.create(1, Long.MAX_VALUE);
         assertEquals(List.of("snapshot 1", "b", "c"), replayed("snap", Recovery.create(older)));
-        assertEquals("done", Ledger.ask(ledger, new Ledger.Forget(2)));
+        assertEquals("done", Ledger.ask(ledger, new Ledger.DeleteSnapshots(2)));
         assertEquals(List.of("a", "b", "c"), replayed("snap", Recovery.create()));
     }
 
     @Test
-    void a_snapshot_that_is_too_large_is_refused_with_its_size() throws Exception {
+    void oversizedSnapshot_failsAndNamesTheFlag() throws Exception {
         var ledger = Ledger.of(system, "large");
         for (int size : new int[] {1_700_000, 3_000_000}) {
-            String refused = Ledger.ask(ledger, new Ledger.Save("x".repeat(size)));
-            assertTrue(refused.contains("--max-request-bytes"), refused);
+            String rejected = Ledger.ask(ledger, new Ledger.Save("x".repeat(size)));
+            assertTrue(rejected.contains("--max-request-bytes"), rejected);
         }
     }
 }

@@ -25,7 +25,7 @@ final class Ledger extends AbstractPersistentActor {
 
     record Save(String state) {}
 
-    record Forget(long to) {}
+    record DeleteSnapshots(long to) {}
 
     enum Ask {
         EVENTS,
@@ -36,7 +36,7 @@ final class Ledger extends AbstractPersistentActor {
     private final String id;
     private final Recovery recovery;
     private final ArrayList<String> events = new ArrayList<>();
-    private ActorRef asker = ActorRef.noSender();
+    private ActorRef replyTo = ActorRef.noSender();
 
     Ledger(String id, Recovery recovery) {
         this.id = id;
@@ -52,8 +52,8 @@ final class Ledger extends AbstractPersistentActor {
     }
 
     @SuppressWarnings("unchecked")
-    static <T> T ask(ActorRef ledger, Object question) throws Exception {
-        return (T) Patterns.ask(ledger, question, Duration.ofSeconds(30))
+    static <T> T ask(ActorRef ledger, Object request) throws Exception {
+        return (T) Patterns.ask(ledger, request, Duration.ofSeconds(30))
                 .toCompletableFuture()
                 .get();
     }
@@ -104,23 +104,23 @@ final class Ledger extends AbstractPersistentActor {
                     });
                 })
                 .match(Delete.class, delete -> {
-                    asker = getSender();
+                    replyTo = getSender();
                     deleteMessages(delete.to);
                 })
                 .match(Save.class, save -> {
-                    asker = getSender();
+                    replyTo = getSender();
                     saveSnapshot(save.state);
                 })
-                .match(Forget.class, forget -> {
-                    asker = getSender();
+                .match(DeleteSnapshots.class, forget -> {
+                    replyTo = getSender();
                     deleteSnapshots(SnapshotSelectionCriteria.create(forget.to, Long.MAX_VALUE));
                 })
-                .match(DeleteMessagesSuccess.class, done -> asker.tell("done", getSelf()))
-                .match(DeleteSnapshotsSuccess.class, done -> asker.tell("done", getSelf()))
-                .match(SaveSnapshotSuccess.class, done -> asker.tell("done", getSelf()))
+                .match(DeleteMessagesSuccess.class, done -> replyTo.tell("done", getSelf()))
+                .match(DeleteSnapshotsSuccess.class, done -> replyTo.tell("done", getSelf()))
+                .match(SaveSnapshotSuccess.class, done -> replyTo.tell("done", getSelf()))
                 .match(
                         SaveSnapshotFailure.class,
-                        failed -> asker.tell(failed.cause().getMessage(), getSelf()))
+                        failed -> replyTo.tell(failed.cause().getMessage(), getSelf()))
                 .matchEquals(Ask.EVENTS, ask -> getSender().tell(List.copyOf(events), getSelf()))
                 .matchEquals(Ask.SEQUENCE, ask -> getSender().tell(lastSequenceNr(), getSelf()))
                 .build();

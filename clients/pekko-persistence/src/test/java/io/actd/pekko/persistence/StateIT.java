@@ -59,7 +59,7 @@ class StateIT {
     }
 
     @Test
-    void revisions_go_on_after_a_delete() throws Exception {
+    void stateDeleted_revisionsContinue() throws Exception {
         assertEquals(0, get(store.getObject("a")).revision());
         get(store.upsertObject("a", 1, "one", ""));
         assertEquals("one", get(store.getObject("a")).value().orElseThrow());
@@ -71,18 +71,18 @@ class StateIT {
     }
 
     @Test
-    void a_write_that_does_not_follow_the_stored_revision_is_refused() throws Exception {
+    void nonConsecutiveRevision_isRejected() throws Exception {
         get(store.upsertObject("b", 1, "one", ""));
         for (long wrong : new long[] {1, 3}) {
-            var refused = assertThrows(ExecutionException.class, () -> get(store.upsertObject("b", wrong, "x", "")));
-            assertTrue(refused.getCause().getMessage().contains("revision 1"), refused.getCause()::getMessage);
+            var rejected = assertThrows(ExecutionException.class, () -> get(store.upsertObject("b", wrong, "x", "")));
+            assertTrue(rejected.getCause().getMessage().contains("revision 1"), rejected.getCause()::getMessage);
         }
         assertThrows(ExecutionException.class, () -> get(store.deleteObject("b", 1)));
         assertEquals("one", get(store.getObject("b")).value().orElseThrow());
     }
 
     @Test
-    void only_the_writer_of_a_delete_may_use_its_revision_again() throws Exception {
+    void revisionOfDelete_isReusableOnlyBySameWriter() throws Exception {
         get(store.upsertObject("again", 1, "one", ""));
         get(store.deleteObject("again", 2));
         var other = new StateStore((ExtendedActorSystem) system);
@@ -101,7 +101,7 @@ class StateIT {
     }
 
     @Test
-    void an_actor_may_delete_its_state_before_and_after_it_has_one() throws Exception {
+    void actorDeletesState_canPersistAgain() throws Exception {
         var written = new LinkedBlockingQueue<String>();
         var actor = Adapter.spawnAnonymous(
                 system, new DurableStateBehavior<String, String>(PersistenceId.ofUniqueId("actor")) {
@@ -123,7 +123,7 @@ class StateIT {
     }
 
     @Test
-    void current_changes_have_every_state_although_states_change_meanwhile() throws Exception {
+    void concurrentUpdate_currentChangesStayConsistent() throws Exception {
         for (int i = 0; i < 50; i++) get(store.upsertObject("many" + i, 1, "old", "many"));
         var changes = store.currentChanges("many", Offset.noOffset()).runWith(Sink.queue(), system);
         get(changes.pull());
@@ -133,14 +133,14 @@ class StateIT {
     }
 
     @Test
-    void writes_of_one_id_keep_their_order() throws Exception {
+    void pipelinedWrites_keepTheirOrder() throws Exception {
         for (int i = 1; i < 50; i++) store.upsertObject("c", i, "" + i, "");
         get(store.deleteObject("c", 50));
         assertEquals(50, get(store.getObject("c")).revision());
     }
 
     @Test
-    void changes_of_a_tag_are_told_from_any_offset_on_and_go_on() throws Exception {
+    void changesByTag_startAtOffsetAndFollowUpdates() throws Exception {
         get(store.upsertObject("d", 1, "old", "t"));
         get(store.upsertObject("d", 2, "new", "t"));
         get(store.upsertObject("e", 1, "e", "t"));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Resolves host names that contain an underscore, as Docker Compose generates them. gRPC's own resolver rejects such
  * names.
  */
-final class HostNames extends NameResolverProvider {
+final class UnderscoreNameResolverProvider extends NameResolverProvider {
     private static final String SCHEME = "actd-host";
 
     /** The gRPC target for {@code HOST:PORT}. */
@@ -73,17 +73,17 @@ final class HostNames extends NameResolverProvider {
 
         @Override
         public void refresh() {
-            var told = listener;
-            if (told == null || !running.compareAndSet(false, true)) return;
+            var currentListener = listener;
+            if (currentListener == null || !running.compareAndSet(false, true)) return;
             Thread.ofVirtual().name("actd-client-dns").start(() -> {
-                var found = find();
+                var found = resolve();
                 running.set(false);
-                told.onResult(
+                currentListener.onResult(
                         ResolutionResult.newBuilder().setAddressesOrError(found).build());
             });
         }
 
-        private StatusOr<List<EquivalentAddressGroup>> find() {
+        private StatusOr<List<EquivalentAddressGroup>> resolve() {
             try {
                 return StatusOr.fromValue(Arrays.stream(InetAddress.getAllByName(host))
                         .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))

@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
  * A TLS context that is rebuilt before a handshake if its files have changed. While they cannot be read, the previous
  * context stays in use.
  */
-final class TlsFiles extends SslContext {
+final class ReloadingSslContext extends SslContext {
     private final Tls tls;
     private final List<Path> files;
 
     // Guarded by this.
-    private List<Object> stamp;
+    private List<Object> fingerprint;
     private SslContext context;
 
-    private TlsFiles(Tls tls) throws IOException, GeneralSecurityException {
+    private ReloadingSslContext(Tls tls) throws IOException, GeneralSecurityException {
         this.tls = tls;
         this.files = Stream.of(tls.trustedCa(), tls.certificate(), tls.key())
                 .filter(Objects::nonNull)
                 .toList();
-        this.stamp = stamp(files);
+        this.fingerprint = fingerprint(files);
         this.context = build(tls);
     }
 
@@ -41,7 +41,7 @@ final class TlsFiles extends SslContext {
      */
     static SslContext context(@Nullable Tls tls) {
         try {
-            return new TlsFiles(tls != null ? tls : new Tls(null, null, null));
+            return new ReloadingSslContext(tls != null ? tls : new Tls(null, null, null));
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalArgumentException("cannot read certificates: " + e, e);
         }
@@ -56,21 +56,21 @@ final class TlsFiles extends SslContext {
         return builder.build();
     }
 
-    private static List<Object> stamp(List<Path> files) throws IOException {
-        var stamp = new ArrayList<>();
+    private static List<Object> fingerprint(List<Path> files) throws IOException {
+        var fingerprint = new ArrayList<>();
         for (var file : files) {
-            stamp.add(Files.getLastModifiedTime(file));
-            stamp.add(Files.size(file));
+            fingerprint.add(Files.getLastModifiedTime(file));
+            fingerprint.add(Files.size(file));
         }
-        return stamp;
+        return fingerprint;
     }
 
     private synchronized SslContext current() {
         try {
-            var now = stamp(files);
-            if (!now.equals(stamp)) {
+            var now = fingerprint(files);
+            if (!now.equals(fingerprint)) {
                 context = build(tls);
-                stamp = now;
+                fingerprint = now;
             }
         } catch (IOException | GeneralSecurityException e) {
             System.getLogger("io.actd.client")
