@@ -58,7 +58,7 @@ class StartIT {
         var management = "http://127.0.0.1:" + Ports.free(1)[0];
         ServerProcess waiting = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
         var why =
-                "{\"health\":\"false\",\"reason\":\"waiting for other members: a new cluster needs all of them once: m2=";
+                "{\"health\":\"false\",\"reason\":\"waiting for other members: bootstrapping needs all initial members: m2=";
         Await.until(
                 "says for whom it waits", TIMEOUT, () -> status(url + "/health").startsWith(why));
         var founders =

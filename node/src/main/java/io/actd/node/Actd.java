@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A member within another program. Several may run in one process.
+ * A member embedded in an application. Several may run in one JVM.
  *
  * <pre>{@code
  * try (var member = Actd.start(Map.of("data-dir", "/var/lib/app/actd"))) {
@@ -21,24 +21,25 @@ import java.util.concurrent.atomic.AtomicReference;
  * }
  * }</pre>
  *
- * <p>It logs through SLF4J, takes no signals, never ends the process, and ignores the program's {@code application.conf}. It
- * keeps the JVM running until it has ended. A start that fails releases its threads, ports and files.
+ * <p>The member logs through SLF4J, installs no signal handlers, never exits the process, and ignores the application's
+ * {@code application.conf}. It keeps the JVM running until it has terminated. A failed start releases its threads,
+ * ports and files.
  */
 public final class Actd implements AutoCloseable {
     /**
-     * Why a member ended.
+     * Why a member terminated.
      *
-     * @param kind whether the member was closed, or why it ended by itself
-     * @param reason as a text for people
+     * @param kind whether the member was closed, was removed or failed
+     * @param reason a human-readable message
      */
     public record End(Kind kind, String reason) {
-        /** Why the member ended, which decides whether to start it again. */
+        /** The cause of the termination, which decides whether to restart the member. */
         public enum Kind {
             /** {@link Actd#close} was called. */
             STOPPED,
-            /** The cluster removed this member; its data directory is of no more use. */
+            /** The member was removed from the cluster; its data directory can no longer be used. */
             REMOVED,
-            /** Start it again: its data is as good as after a crash. */
+            /** The member failed and can be restarted: its data is in the same state as after a crash. */
             FAILED
         }
     }
@@ -54,12 +55,12 @@ public final class Actd implements AutoCloseable {
     }
 
     /**
-     * Starts a member and returns when it serves clients.
+     * Starts a member and blocks until it serves clients.
      *
-     * @param flags those of {@code bin/actd --help} without dashes; all others have their defaults. Port 0 of a client URL
-     *     means any free one. Flags of the log have no effect
-     * @throws IllegalArgumentException if a flag is unknown, or its value makes no sense
-     * @throws StartupException if the member can not be started; nothing is left running
+     * @param flags the flags of {@code bin/actd --help}, without leading dashes; omitted flags have their defaults.
+     *     Port 0 in a client URL picks a free port. Logging flags have no effect
+     * @throws IllegalArgumentException if a flag is unknown or its value is invalid
+     * @throws StartupException if the member cannot be started; nothing is left running
      */
     public static Actd start(Map<String, String> flags) throws StartupException {
         var cause = new AtomicReference<>(new End(End.Kind.STOPPED, "closed"));
@@ -68,22 +69,25 @@ public final class Actd implements AutoCloseable {
         return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), program), cause);
     }
 
-    /** The URLs at which clients reach it, e.g. {@code http://127.0.0.1:2379}. */
+    /** Returns the client URLs with the ports that were bound, e.g. {@code http://127.0.0.1:2379}. */
     public List<String> clientUrls() {
         return node.clientUrls();
     }
 
-    /** Whether it leads, as far as it knows. */
+    /** Returns whether this member believes it is the leader. */
     public boolean isLeader() {
         return node.isLeader();
     }
 
-    /** Completed when the member has ended, whether it was asked to or not, and its ports and files are free again. */
+    /** Completes when the member has terminated, for any reason, and has released its ports and files. */
     public CompletionStage<End> ended() {
         return end.minimalCompletionStage();
     }
 
-    /** Lets running calls finish, makes everything durable, and returns when all is closed; safe to call more than once. */
+    /**
+     * Shuts down gracefully: lets in-flight calls finish, flushes to disk, and blocks until everything is closed.
+     * Idempotent.
+     */
     @Override
     public void close() {
         node.stop();

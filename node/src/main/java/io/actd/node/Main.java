@@ -32,35 +32,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The program: exit statuses and first outputs as in spec operations.md §1. */
+/** The entry point of {@code bin/actd}. Exit statuses and startup output follow spec operations.md §1. */
 public final class Main {
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final int CANNOT_START = 1;
     private static final int WRONG_USAGE = 2;
-    /** The member runs; the process ends by a signal. */
+    /** Not an exit status: the member is running, and the process must stay alive. */
     private static final int RUNNING = -1;
 
     private static final MemberProcess PROCESS = new MemberProcess();
 
     private Main() {}
 
+    /** Starts a member. Exits with status 2 on a usage error, and with 1 if the member cannot start. */
     public static void main(String[] args) {
         // A peer may return under its name with a new address. By default the JVM caches an address for 30 s, and a
         // failure for 10 s.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // Pekko reads the manifests of all jars at its start. They would stay in memory, 10 MB of them.
+        // Pekko reads the manifests of all jars at startup. Cached, they would retain 10 MB of heap.
         URLConnection.setDefaultUseCaches("jar", false);
-        // Netty samples buffers for leaks by default, which slows every write to a socket. Its setter would log before
-        // the log is set up.
+        // Netty's leak detection is on by default and slows every socket write. Its setter would log before logging is
+        // configured.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
-        // A broken invariant ends the process on whatever thread it is found, so no stream or future can hide it.
+        // An invariant violation exits the process from any thread, so no stream or future can swallow it.
         Invariant.setViolationHandler(broken -> PROCESS.ended(NodeExit.FAILED, String.valueOf(broken.getMessage())));
         var status = run(List.of(args), System.getenv(), System.out, System.err);
         if (status != RUNNING) System.exit(status);
     }
 
-    /** Does everything but ending the process; the log goes where the flags say. Returns the exit status. */
+    /** Does everything {@link #main} does except exit. Returns the exit status, or {@link #RUNNING}. */
     static int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
         Logging.begin();
         try {
@@ -85,9 +86,9 @@ public final class Main {
                     .log("discovery failed");
             Logging.lastWords(err, Level.ERROR, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
-            // Threads that were started already would keep the process alive without a member.
-            log.atError().addMarker(LogLevels.FATAL).setCause(e).log("the member could not be started");
-            Logging.lastWords(err, Level.ERROR, "the member could not be started: " + e);
+            // Threads that have already started would keep the process alive without a member.
+            log.atError().addMarker(LogLevels.FATAL).setCause(e).log("failed to start member");
+            Logging.lastWords(err, Level.ERROR, "failed to start member: " + e);
         }
         return CANNOT_START;
     }

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A process that is one member: signals stop it, and when the member ends, the process does. */
+/** The standalone server process: signals stop the member, and the process exits if the member fails or is removed. */
 final class MemberProcess implements HostProcess {
     private static final Logger log = LoggerFactory.getLogger(MemberProcess.class);
     private static final Config FATAL = ConfigFactory.parseMap(Map.of("pekko.jvm-exit-on-fatal-error", true));
@@ -29,14 +29,14 @@ final class MemberProcess implements HostProcess {
         Signals.handle(stop);
     }
 
-    /** Says why and ends the process at once; files are not closed, as if it had crashed. */
+    /** Logs the reason and halts the JVM without closing files, as in a crash. */
     @Override
     public void ended(NodeExit exit, String reason) {
         log.atError()
                 .addMarker(LogLevels.FATAL)
                 .addKeyValue("error", reason)
                 .addKeyValue("exit-status", exit.status())
-                .log("ending the process");
+                .log("exiting the process");
         Logging.lastWords(System.err, Level.ERROR, reason);
         Runtime.getRuntime().halt(exit.status());
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** SIGTERM and SIGINT once the member is ready; before, they end the process at once (spec OP-62). */
+/** Handles SIGTERM and SIGINT once the member is ready. Before that, they exit the process immediately (spec OP-62). */
 final class Signals {
     private static final Logger log = LoggerFactory.getLogger(Signals.class);
 
@@ -25,8 +25,8 @@ final class Signals {
     private Signals() {}
 
     /**
-     * From now on, the first signal runs {@code stop} and ends the process with 128 + its number, or with 0 as process
-     * 1 of a container. A second one does not wait.
+     * Installs the handlers. The first signal runs {@code stop} and exits with 128 + the signal number, or with 0 as
+     * PID 1 of a container. A second signal exits immediately.
      */
     static void handle(Runnable stop) {
         var stopping = new AtomicBoolean();
@@ -35,7 +35,8 @@ final class Signals {
                 var status = ProcessHandle.current().pid() == 1 ? 0 : 128 + known.number;
                 if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(status);
                 log.atInfo().addKeyValue("signal", known.description).log("received signal; shutting down");
-                // Not on the signal's own thread: that is a daemon, and the process would end with the member.
+                // The signal thread is a daemon: if it ran the shutdown, the JVM would exit as soon as the member has
+                // stopped.
                 Thread.ofPlatform().name("shutdown").daemon(false).start(() -> {
                     stop.run();
                     System.exit(status);
@@ -44,7 +45,7 @@ final class Signals {
         }
     }
 
-    /** {@code sun.misc.Signal} is supported, but javac warns of its name without a way to silence it. */
+    /** Uses reflection: {@code sun.misc.Signal} is supported, but javac's warning about it cannot be suppressed. */
     private static void handle(String name, Runnable action) {
         try {
             var signal = Class.forName("sun.misc.Signal");

@@ -4,13 +4,13 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells systemd that the member is ready, if it was asked for (spec OP-31, OP-121). */
+/** Notifies systemd of readiness if {@code NOTIFY_SOCKET} is set (spec OP-31, OP-121). */
 final class Systemd {
     private static final Logger log = LoggerFactory.getLogger(Systemd.class);
 
     private Systemd() {}
 
-    /** Java has no unix datagram sockets, so this runs systemd's own tool. */
+    /** Runs {@code systemd-notify}, because Java has no Unix datagram sockets. */
     static void notifyReady() {
         if (System.getenv("NOTIFY_SOCKET") == null) return;
         log.info("notifying init daemon");

@@ -1,6 +1,6 @@
 /**
- * One process: what to run is read by {@code flag}, checked by {@code config}, started and stopped by {@code run},
- * told by {@code log} and {@code metrics}. {@link io.actd.node.Main} ties them together.
+ * The entry points: {@link io.actd.node.Main} for the standalone server and {@link io.actd.node.Actd} for embedding.
+ * {@code flag} parses the settings, {@code config} validates them, and {@code server} starts and stops the member.
  */
 @NullMarked
 package io.actd.node;

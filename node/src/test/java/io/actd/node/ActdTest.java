@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members within another program. */
+/** Tests members embedded in an application. */
 class ActdTest {
     private static final String FREE = "http://127.0.0.1:0";
 
@@ -93,11 +93,11 @@ class ActdTest {
         for (var thread : threads()) {
             if (before.contains(thread) || !ours(thread)) continue;
             thread.join(10_000);
-            assertTrue(!thread.isAlive(), "still runs: " + thread);
+            assertTrue(!thread.isAlive(), "still running: " + thread);
         }
     }
 
-    /** All but the shared threads of the JDK and of jetcd. */
+    /** Excludes the shared threads of the JDK and jetcd. */
     private static boolean ours(Thread thread) {
         return !thread.getName()
                 .matches(

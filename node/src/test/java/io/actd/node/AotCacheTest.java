@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launchers start from a cache only with the jars it was made from. */
+/** The launchers use the AOT cache only with the jars that it was created from. */
 class AotCacheTest {
     @TempDir
     Path dist;

@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Member 0 bootstraps a cluster alone, which then grows. No start may give that cluster a second history (docs/operations/lost-disks.md). */
+/**
+ * Member 0 bootstraps a cluster alone, which then grows. No restart may create a second incarnation of that cluster
+ * (docs/operations/lost-disks.md).
+ */
 class ClusterIdentityTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -68,7 +71,7 @@ class ClusterIdentityTest {
         members.get(1).close();
         members.get(2).close();
         var first = wipeAndStart(members.getFirst());
-        assertFalse(has(0, "old"), "nobody can tell it yet");
+        assertFalse(has(0, "old"), "no peer is running to report the old cluster");
 
         startLater(1);
         startLater(2);
@@ -120,7 +123,7 @@ class ClusterIdentityTest {
     @Tag("soak")
     @Test
     void closedWhileItWaitsToRejoin_stops() throws Exception {
-        var first = wipeAndStart(grow(2).getFirst()); // the other member has no majority to replace it
+        var first = wipeAndStart(grow(2).getFirst()); // the other member has no quorum to replace it
         await(() -> !first.isLeader());
         first.close();
         assertEquals(
@@ -174,7 +177,7 @@ class ClusterIdentityTest {
         Future<Actd> unused = starts.submit(() -> start(flags(member)));
     }
 
-    /** The flags of the member's first start, and more as pairs of name and value. */
+    /** Returns the flags of the member's first start, plus {@code more} as alternating names and values. */
     private Map<String, String> flags(int member, String... more) {
         var flags = MemberFlags.of(
                 "m" + member, dir.resolve("m" + member), clientUrl(member), peerUrl(member), cluster(member + 1));

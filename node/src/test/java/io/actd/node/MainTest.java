@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exit statuses and outputs of spec operations.md §1, without the end of the process. */
+/** Tests the exit statuses and output of spec operations.md §1, in process. */
 class MainTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -43,7 +43,7 @@ class MainTest {
         return Main.run(List.of(args), environment, stream(out), stream(err));
     }
 
-    /** With the log in a file. */
+    /** Runs with the log in a file. */
     private int logged(String... args) {
         var all = new ArrayList<>(List.of("--log-outputs=" + logFile(), "--data-dir=" + dir.resolve("data")));
         all.addAll(List.of(args));
@@ -67,10 +67,11 @@ class MainTest {
         assertEquals(0, run("--version"));
         var lines = out.toString(StandardCharsets.UTF_8).lines().toList();
         assertEquals("etcd Version: 3.7.1", lines.get(0));
-        assertEquals(4, lines.size());
+        assertEquals(5, lines.size());
         assertEquals("Git SHA: actd-0.1.0", lines.get(1));
         assertTrue(lines.get(2).startsWith("Go Version: "));
         assertTrue(lines.get(3).startsWith("Go OS/Arch: "));
+        assertEquals("actd Version: 0.1.0", lines.get(4));
     }
 
     @Test

@@ -67,7 +67,7 @@ class PeerAddressesTest {
 
     @Test
     void restartWithoutInitialFlags_withTls_servesAndCanBeJoined() throws Exception {
-        // On a busy machine, the new member would otherwise form a Pekko cluster of its own.
+        // On a busy host, the new member would otherwise form a separate Pekko cluster.
         overrides = ConfigFactory.parseString("pekko.cluster.seed-node-timeout = 30 s");
         issueCertificates("127.0.0.1", "127.0.0.1");
         bootstrap(url("https", 0));
@@ -183,7 +183,9 @@ class PeerAddressesTest {
         flags(member).put("peer-trusted-ca-file", dir.resolve("ca.crt").toString());
     }
 
-    /** @param urls for each member, its peer URLs with commas between them */
+    /**
+     * @param urls each member's peer URLs, comma-separated
+     */
     private void configure(String... urls) {
         var cluster = IntStream.range(0, urls.length)
                 .mapToObj(i -> "m" + i + "=" + urls[i].replace(",", ",m" + i + "="))

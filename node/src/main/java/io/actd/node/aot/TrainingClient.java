@@ -24,7 +24,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to one member. Every method fails with {@link IllegalStateException}. */
+/**
+ * A gRPC client that sends the training workload to one member. Failures are thrown as {@link IllegalStateException}.
+ */
 final class TrainingClient implements AutoCloseable {
     private final ManagedChannel channel;
     private final TrainingDeadline deadline;
@@ -37,12 +39,12 @@ final class TrainingClient implements AutoCloseable {
         this.deadline = deadline;
     }
 
-    /** Watches the keys from {@code key} up to, but without, {@code end}, as long as the connection lasts. */
+    /** Watches the range [{@code key}, {@code end}) until the connection closes. */
     void watch(String key, String end) {
         watch(key, end, 0, new ClientCall.Listener<>() {});
     }
 
-    /** As {@link #watch(String, String)}, from the first revision on. Returns when so many events have come. */
+    /** Like {@link #watch(String, String)}, but from revision 1. Blocks until {@code events} events have arrived. */
     void watchHistory(String key, String end, int events) throws InterruptedException {
         var missing = new AtomicInteger(events);
         var ended = new AtomicReference<@Nullable Status>();
@@ -57,8 +59,8 @@ final class TrainingClient implements AutoCloseable {
                 ended.set(status);
             }
         });
-        deadline.await("a watch's history", () -> missing.get() <= 0 || ended.get() != null);
-        if (missing.get() > 0) throw new IllegalStateException("a watch has ended: " + ended.get());
+        deadline.await("watch catch-up", () -> missing.get() <= 0 || ended.get() != null);
+        if (missing.get() > 0) throw new IllegalStateException("watch was closed: " + ended.get());
     }
 
     private void watch(String key, String end, long startRevision, ClientCall.Listener<WatchResponse> listener) {
@@ -73,7 +75,7 @@ final class TrainingClient implements AutoCloseable {
                 .build());
     }
 
-    /** Adds a voter; answers its id. */
+    /** Adds a voting member and returns its ID. */
     long addMember(String peerUrl) throws InterruptedException {
         var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build();
         return ask(ClusterGrpc.getMemberAddMethod(), number -> request, 1, 1)
@@ -81,13 +83,13 @@ final class TrainingClient implements AutoCloseable {
                 .getID();
     }
 
-    /** Asks this member, which must lead, to hand over. */
+    /** Asks this member, which must be the leader, to transfer leadership. */
     void moveLeader(long to) throws InterruptedException {
         var request = MoveLeaderRequest.newBuilder().setTargetID(to).build();
         ask(MaintenanceGrpc.getMoveLeaderMethod(), number -> request, 1, 1);
     }
 
-    /** Sends requests 0 to {@code howMany} - 1, so many at a time, and waits for all answers; returns the last one. */
+    /** Sends {@code howMany} requests, {@code inFlight} at a time, waits for all responses and returns the last one. */
     <Q extends Message, A extends Message> A ask(
             MethodDescriptor<Q, A> method, IntFunction<Q> request, int howMany, int inFlight)
             throws InterruptedException {
@@ -144,7 +146,7 @@ final class TrainingClient implements AutoCloseable {
             boolean inTime = answered.await(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
             var answer = lastAnswer.get();
             if (!inTime || failure != null || answer == null)
-                throw new IllegalStateException(method.getFullMethodName() + " was not answered: " + failure);
+                throw new IllegalStateException(method.getFullMethodName() + " failed or timed out: " + failure);
             return answer;
         }
     }

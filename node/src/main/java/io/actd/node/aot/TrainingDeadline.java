@@ -2,7 +2,7 @@ package io.actd.node.aot;
 
 import java.util.function.BooleanSupplier;
 
-/** The time at which the training run must be over, so that a build on a slow machine goes on without a cache. */
+/** The deadline of the training run, which keeps a slow host from stalling the build. */
 final class TrainingDeadline {
     private static final long PLAY_NANOS = 150_000_000_000L;
     private static final long LOOK_MILLIS = 20;

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the training run: a process on loopback. */
+/** A member process of the training run, listening on loopback. */
 final class TrainingMember implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String READY = "ready to serve client requests";
     private static final long STOP_SECONDS = 120;
 
-    /** From here on the system hands out ports, so such a port could be taken before a player binds it. */
+    /** The OS assigns ephemeral ports above this one, so they could be taken before a member binds them. */
     private static final int SYSTEM_PORTS = 32_000;
 
     private static final AtomicInteger NEXT_PORT =
@@ -36,7 +36,9 @@ final class TrainingMember implements AutoCloseable {
     private final int peerPort;
     private @Nullable Process process;
 
-    /** @param jvmOption for its JVM, besides what the launcher and the environment give */
+    /**
+     * @param jvmOption added to the options from the launcher and the environment
+     */
     TrainingMember(String name, String launcher, Path work, String jvmOption, TrainingDeadline deadline)
             throws IOException {
         this.name = name;
@@ -63,7 +65,7 @@ final class TrainingMember implements AutoCloseable {
         return "http://" + HOST + ":" + peerPort;
     }
 
-    /** As it stands in {@code --initial-cluster}. */
+    /** Returns this member's entry in {@code --initial-cluster}. */
     String inCluster() {
         return name + "=" + peerUrl();
     }
@@ -72,7 +74,7 @@ final class TrainingMember implements AutoCloseable {
         return new TrainingClient(HOST + ":" + clientPort, deadline);
     }
 
-    /** Makes a request over HTTP/1: a POST, or a GET if there is no body. */
+    /** Sends an HTTP/1 request: a POST, or a GET if the body is empty. */
     void fetch(String path, String body) throws IOException {
         var connection =
                 URI.create("http://" + HOST + ":" + clientPort + path).toURL().openConnection(Proxy.NO_PROXY);
@@ -84,7 +86,7 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
-    /** Starts it, once more or for the first time, and waits until it serves clients. */
+    /** Starts or restarts the process and waits until it serves clients. */
     void start(String initialCluster, String state) throws IOException, InterruptedException {
         var log = Files.createTempFile(work, name + "-", ".log");
         var clientUrl = "http://" + HOST + ":" + clientPort;
@@ -106,7 +108,7 @@ final class TrainingMember implements AutoCloseable {
         // An interrupted build leaves no member running.
         Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
         deadline.await(name + "'s start", () -> {
-            if (!started.isAlive()) throw new IllegalStateException(name + " ended: " + read(log));
+            if (!started.isAlive()) throw new IllegalStateException(name + " exited: " + read(log));
             return read(log).contains(READY);
         });
     }
@@ -119,12 +121,11 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
-    /** Kills the process. */
     void kill() throws InterruptedException {
         if (process != null) process.destroyForcibly().waitFor();
     }
 
-    /** Ends the process in good order: only then its JVM writes the cache. */
+    /** Stops the process gracefully; the JVM writes the AOT cache only on a normal exit. */
     @Override
     public void close() {
         if (process == null) return;

@@ -13,16 +13,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * Puts a member through typical work at package time. Its JVM records the classes it loaded, the hot methods and their types (JEP
- * 515) in a cache, and members started from that cache are quick from their first requests on. The member serves alone, then
- * beside a second member, as leader and as follower, and loses a leader.
- *
- * <p>Arguments: the launcher, a directory for data and logs, and the JVM option that makes the cache. Exit status 1 if the play
- * was cut short; the cache is written all the same if the member ended in good order.
+ * Runs a typical workload against a member at package time. The member's JVM records loaded classes and method profiles
+ * (JEP 515) in an AOT cache, which shortens startup and warm-up. The member first runs alone, then as leader and
+ * follower in a two-member cluster, and finally loses its leader.
  */
 public final class TrainingRun {
-    /** {@code ./check} asks only a small part: its members end before they are quick. */
-    private static final int PART = Integer.parseInt(System.getenv().getOrDefault("ACTD_REHEARSAL_PART", "1"));
+    /**
+     * Divides the number of requests. {@code ./check} sets it, because its short-lived members do not need method
+     * profiles.
+     */
+    private static final int PART = Integer.parseInt(System.getenv().getOrDefault("ACTD_TRAINING_DIVISOR", "1"));
 
     private static final int MANY = 40_000 / PART;
     private static final int IN_FLIGHT = 32;
@@ -33,7 +33,12 @@ public final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Runs the rehearsal. */
+    /**
+     * Runs the workload. Exits with status 1 if it did not finish; the cache is still written if the member stopped
+     * gracefully.
+     *
+     * @param args the launcher, a directory for data and logs, and the JVM option that creates the cache
+     */
     public static void main(String[] args) throws IOException, InterruptedException {
         Logging.begin();
         var deadline = new TrainingDeadline();
@@ -51,7 +56,7 @@ public final class TrainingRun {
         trained.start(trained.inCluster(), "new");
         try (var clients = trained.connect();
                 var others = partner.connect()) {
-            clients.watch("rehearsal/", "rehearsal0");
+            clients.watch("training/", "training0");
             long trainedId = clients.ask(KVGrpc.getPutMethod(), TrainingRun::put, MANY, IN_FLIGHT)
                     .getHeader()
                     .getMemberId();
@@ -60,7 +65,7 @@ public final class TrainingRun {
             clients.ask(KVGrpc.getRangeMethod(), TrainingRun::page, SOME / 4, 1);
             for (int i = 0; i < RESUMED_WATCHES; i++) {
                 try (var late = trained.connect()) {
-                    late.watchHistory("rehearsal/", "rehearsal0", MANY);
+                    late.watchHistory("training/", "training0", MANY);
                 }
             }
             clients.ask(KVGrpc.getRangeStreamMethod(), TrainingRun::range, SOME / 10, 1);
@@ -107,7 +112,7 @@ public final class TrainingRun {
 
     private static RangeRequest page(int number) {
         return range(number).toBuilder()
-                .setRangeEnd(ByteString.copyFromUtf8("rehearsal0"))
+                .setRangeEnd(ByteString.copyFromUtf8("training0"))
                 .setLimit(500)
                 .build();
     }
@@ -126,6 +131,6 @@ public final class TrainingRun {
     }
 
     private static ByteString key(int number) {
-        return ByteString.copyFromUtf8("rehearsal/" + number % KEYS);
+        return ByteString.copyFromUtf8("training/" + number % KEYS);
     }
 }

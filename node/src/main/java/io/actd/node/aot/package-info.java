@@ -1,4 +1,4 @@
-/** The training run from which members get their AOT cache; no part of a running member. */
+/** The build-time training run that produces the AOT cache. Not used by a running member. */
 @NullMarked
 package io.actd.node.aot;
 

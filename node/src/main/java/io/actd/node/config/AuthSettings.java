@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How clients authenticate.
+ * Client authentication settings.
  *
- * @param simpleTokenLife empty: no simple tokens
- * @param jwt empty: no signed tokens
- * @param certificates the common name of a client's certificate is a user
+ * @param simpleTokenLife the TTL of simple tokens; empty if they are disabled
+ * @param jwt empty if JWTs are disabled
+ * @param certificates whether the common name of a client certificate identifies a user
  * @param bcryptCost 4 to 31
  */
 public record AuthSettings(
@@ -25,11 +25,11 @@ public record AuthSettings(
     private static final String FLAG = "--auth-token: ";
 
     /**
-     * The settings in {@code --auth-token=jwt,…} (spec OP-118).
+     * The options of {@code --auth-token=jwt,…} (spec OP-118).
      *
-     * @param method as RFC 7518 names it
-     * @param publicKey checks tokens; empty: it follows from the private key
-     * @param privateKey signs tokens, or the shared secret; empty: this member only checks
+     * @param method the signing algorithm, as named in RFC 7518
+     * @param publicKey verifies tokens; if empty, it is derived from the private key
+     * @param privateKey the signing key or shared secret; if empty, this member only verifies tokens
      */
     public record Jwt(String method, Optional<Path> publicKey, Optional<Path> privateKey, Duration life) {
         private static final Duration DEFAULT_LIFE = Duration.ofMinutes(5);
@@ -67,7 +67,7 @@ public record AuthSettings(
                 if (pair.length != 2 || !known || options.put(pair[0], pair[1]) != null) {
                     throw new ConfigException(
                             FLAG + "expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"" + option
-                                    + "\" is none of these, or there twice");
+                                    + "\" is unknown or repeated");
                 }
             }
             return options;

@@ -7,7 +7,7 @@ import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.GoDuration;
 import java.time.Duration;
 
-/** The two auto-compaction flags (spec OP-93, V10, V11). */
+/** Parses {@code --auto-compaction-mode} and {@code --auto-compaction-retention} (spec OP-93, V10, V11). */
 final class CompactionRetention {
     private CompactionRetention() {}
 

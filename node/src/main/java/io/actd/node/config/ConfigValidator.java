@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules V2 to V21 of spec operations.md §4; the first one broken is reported. V1 and V6 are checked where values
- * are read, V13, V17, V18 and V22 with the log's settings.
+ * Checks rules V2 to V21 of spec operations.md §4. V1 and V6 are checked when values are parsed; V13, V17, V18 and V22
+ * with the logging settings.
  */
 public final class ConfigValidator {
     private static final Logger log = LoggerFactory.getLogger(ConfigValidator.class);
@@ -29,6 +29,11 @@ public final class ConfigValidator {
         this.settings = settings;
     }
 
+    /**
+     * Validates the flags, and logs warnings about valid but questionable values.
+     *
+     * @throws ConfigException for the first rule that is violated
+     */
     public static void check(FlagValues settings) throws ConfigException {
         var rules = new ConfigValidator(settings);
         rules.advertisedWithListening();
@@ -168,7 +173,7 @@ public final class ConfigValidator {
         }
     }
 
-    /** Files that go together (spec OP-114). */
+    /** Certificates and keys must be given in pairs (spec OP-114). */
     private void tlsFiles() throws ConfigException {
         for (var side : List.of("", "client-", "peer-", "peer-client-")) {
             var key = settings.text(side + "key-file");
@@ -228,13 +233,13 @@ public final class ConfigValidator {
             throw new ConfigException(
                     "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
         }
-        if (checkpoint && !persist) { // ours
+        if (checkpoint && !persist) { // Not checked by etcd.
             throw new ConfigException(
-                    "feature gate LeaseCheckpoint without LeaseCheckpointPersist is not supported: what is replicated is stored");
+                    "feature gate LeaseCheckpoint without LeaseCheckpointPersist is not supported: checkpoints are always persisted");
         }
     }
 
-    /** Only in actd: refuses limits that would refuse every request, or accept requests too large to send to a peer. */
+    /** Not checked by etcd: limits that would reject every request, or admit requests too large to send to a peer. */
     private void limits() throws ConfigException {
         for (var flag : List.of("max-txn-ops", "max-request-bytes", "snapshot-count")) {
             if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0)");
@@ -246,10 +251,10 @@ public final class ConfigValidator {
         }
     }
 
-    /** Only in actd: a setting that changes behaviour is honoured or refused, never ignored silently. */
+    /** Not checked by etcd: a setting that changes behaviour is honoured or rejected, never silently ignored. */
     private void supported() throws ConfigException {
         for (var flag : settings.changed()) {
-            if (flag.standing() == Flag.Standing.REFUSED) {
+            if (flag.standing() == Flag.Standing.REJECTED) {
                 throw new ConfigException("--" + flag.name() + " is not supported yet");
             }
         }

@@ -7,15 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The running cluster through which the founders of a new cluster find each other, and how to reach it (spec OP-49).
+ * How to reach the discovery cluster, through which the initial members of a new cluster find each other (spec OP-49).
  *
- * @param token names the new cluster in the running one
- * @param endpoints of a running cluster, {@code host:port} with or without a scheme
- * @param secure speak TLS also to endpoints without a scheme
- * @param anyCertificate do not look at the server's certificate
- * @param certificate of this client, with {@code key}
- * @param authority whose certificates are trusted; empty: those the JDK trusts
- * @param user empty: log in as no user
+ * @param token identifies the new cluster in the discovery cluster
+ * @param endpoints {@code host:port}, with or without a scheme
+ * @param user empty: do not authenticate
  */
 public record DiscoveryFlags(
         String token,

@@ -9,16 +9,16 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Addresses in URLs. */
+/** Resolves the hosts in URLs. */
 final class Hosts {
     private Hosts() {}
 
-    /** Whether it is an IP address, so that asking for it needs no name service. */
+    /** Returns whether the host is an IP literal, which needs no DNS lookup. */
     static boolean isAddress(String host) {
         return host.contains(":") ? host.matches("[0-9a-fA-F:.]+(%\\S+)?") : host.matches("(\\d{1,3}\\.){3}\\d{1,3}");
     }
 
-    /** The URLs with names replaced by addresses; unix URLs stay. */
+    /** Returns the URLs with host names replaced by addresses. Unix URLs are unchanged. */
     static Set<String> resolved(Collection<Url> urls) throws UnknownHostException {
         var resolved = new TreeSet<String>();
         for (var url : urls) {
@@ -31,7 +31,7 @@ final class Hosts {
         return resolved;
     }
 
-    /** The same for URLs as texts; a text that is not a URL counts as an unknown host. */
+    /** Like {@link #resolved}, for unparsed URLs. A malformed URL counts as an unknown host. */
     static Set<String> resolvedTexts(Collection<String> texts) throws UnknownHostException {
         var urls = new ArrayList<Url>();
         for (var text : texts) {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster to found or to join, as {@code --initial-cluster} gives it, checked with the texts of etcd. */
+/** The cluster to bootstrap or join, as given by {@code --initial-cluster}. Validation errors use etcd's messages. */
 public final class InitialCluster {
     private final NodeConfig config;
     private final Map<String, List<Url>> urlsByName;
@@ -28,7 +28,7 @@ public final class InitialCluster {
     }
 
     /**
-     * Makes all checks that need no other member (spec OP-33 a to d, OP-35).
+     * Runs all checks that need no other member (spec OP-33 a to d, OP-35).
      *
      * @throws ConfigException if the flags contradict each other
      */
@@ -82,10 +82,11 @@ public final class InitialCluster {
     }
 
     /**
-     * Checks the flags of the first start after a restore. Flags that name a single member claim nothing about a cluster, so they
-     * are accepted, as in etcd. So are flags that name only some of the restored members, as those of a cluster that has grown.
+     * Checks the flags of the first start after a restore. Flags that name a single member are accepted, as in etcd. So
+     * are flags that name a subset of the restored members, as those of a cluster that has grown do.
      *
-     * @throws ConfigException if the flags name several members, and the restore lacks one of them or was made for another of them
+     * @throws ConfigException if the flags name several members, and the restored data lacks one of them or belongs to
+     *     a different one
      */
     public static void checkRestored(NodeConfig config, MarkerFile.Members restored) throws ConfigException {
         var flags = new InitialCluster(config);
@@ -102,7 +103,7 @@ public final class InitialCluster {
                 + " --initial-cluster-token=" + config.founding().token());
     }
 
-    /** The peer URLs of each other member, sorted: the addresses to ask about the cluster. */
+    /** Returns the peer URLs of each other member, sorted. */
     public List<List<String>> others() {
         return urlsByName.entrySet().stream()
                 .filter(member -> !member.getKey().equals(config.name()))
@@ -112,17 +113,17 @@ public final class InitialCluster {
                 .toList();
     }
 
-    /** Whether the flags say that there is a cluster. */
+    /** Returns whether {@code --initial-cluster-state} is {@code existing}. */
     public boolean isToJoin() {
         return config.founding().existing();
     }
 
-    /** Whether a member whose disk was lost may take its place again without the operator. */
+    /** Returns whether a member that lost its disk may rejoin without operator action. */
     public boolean replacesLostDisks() {
         return config.founding().replaceLostDisks();
     }
 
-    /** This member as one of the founders; every founder computes the same ids (spec OP-38). */
+    /** Returns this member's identity as an initial member. All initial members compute the same IDs (spec OP-38). */
     public MemberIdentity founded() {
         var all = founders();
         var own = all.stream()
@@ -153,10 +154,10 @@ public final class InitialCluster {
     }
 
     /**
-     * This member as the running cluster knows it: the member whose peer URLs {@code --initial-cluster} gives for this name (spec
-     * OP-35).
+     * Returns this member's identity in a running cluster: the member with the peer URLs that {@code --initial-cluster}
+     * gives for this name (spec OP-35).
      *
-     * @throws ConfigException if the cluster has other members than these
+     * @throws ConfigException if the cluster's members differ from {@code --initial-cluster}, or too many are learners
      */
     public MemberIdentity joined(ClusterDescription running) throws ConfigException {
         if (running.members().size() != urlsByName.size()) {
@@ -183,8 +184,8 @@ public final class InitialCluster {
     }
 
     /**
-     * The member of a running cluster whose peer URLs {@code --initial-cluster} gives for this member's name; null if there is
-     * none.
+     * Returns the member of a running cluster that has the peer URLs given for this name in {@code --initial-cluster},
+     * or null.
      */
     public @Nullable Member self(ClusterDescription running) {
         var own = urlsByName.getOrDefault(config.name(), List.of());
@@ -194,7 +195,7 @@ public final class InitialCluster {
                 .orElse(null);
     }
 
-    /** This process as that member of a running cluster, with an empty log. */
+    /** Returns the identity with which this process joins as {@code member}, with an empty log. */
     public MemberIdentity joined(ClusterDescription running, Member member) {
         return new MemberIdentity(
                 MemberIdentity.self(config, member.getID()), running.id(), Start.JOIN, List.copyOf(running.members()));

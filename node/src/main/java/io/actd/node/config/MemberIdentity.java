@@ -7,13 +7,16 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The identity of this member and, if it has no log yet, the members it begins with (spec OP-32, OP-38).
+ * The identity of this member and, if it has no WAL yet, the membership it starts with (spec OP-32, OP-38).
  *
- * @param self this member: name, peer URLs, advertised client URLs, id
- * @param all members it begins with, ascending by id; empty at a restart
+ * @param self this member's ID, name, peer URLs and advertised client URLs
+ * @param all the starting membership; empty on a restart
  */
 public record MemberIdentity(Member self, long clusterId, Start start, List<Member> all) {
-    /** This member once there is a log: the log gives its identity, and initial-* flags are ignored (spec OP-32, OP-37). */
+    /**
+     * Returns the identity on a restart: the IDs come from the WAL, and the initial-* flags are ignored (spec OP-32,
+     * OP-37).
+     */
     public static MemberIdentity restarted(NodeConfig config, long memberId, long clusterId) {
         var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
         return new MemberIdentity(self(config, memberId), clusterId, start, List.of());

@@ -24,11 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The configuration of this member, made only from settings that {@link ConfigValidator} has passed.
+ * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
- * @param name of this member
- * @param dataDir holds {@code member/}
- * @param walDir where the log lives
+ * @param dataDir the directory that contains {@code member/}
  */
 public record NodeConfig(
         String name,
@@ -49,9 +47,9 @@ public record NodeConfig(
         Optional<TracingFlags> tracing,
         boolean extensiveMetrics) {
     /**
-     * The URLs at which this member listens, and those it advertises.
+     * The URLs that this member listens on and advertises.
      *
-     * @param http for clients that do not speak gRPC; empty: {@code clients} serve them, too
+     * @param http for non-gRPC clients; if empty, {@code clients} serves them too
      */
     public record Places(
             List<Url> peers,
@@ -63,13 +61,13 @@ public record NodeConfig(
             List<Url> advertisedClients) {}
 
     /**
-     * How a new cluster is founded; ignored once there is a log.
+     * How a new cluster is bootstrapped or joined. The initial cluster, token and state are ignored once a WAL exists.
      *
      * @param initialCluster peer URLs by member name
-     * @param existing join a cluster instead
-     * @param forceNew with a log: keep its data and forget the other members (spec OP-52)
-     * @param replaceLostDisks a member whose disk was lost takes its place again by itself
-     * @param discovery where the founders find each other; empty: {@code initialCluster} has them all
+     * @param existing whether {@code --initial-cluster-state} is {@code existing}
+     * @param forceNew keep the data and remove all other members (spec OP-52)
+     * @param replaceLostDisks whether a member that lost its disk rejoins automatically
+     * @param discovery the discovery cluster; empty if {@code initialCluster} lists all initial members
      */
     public record Founding(
             Map<String, List<Url>> initialCluster,
@@ -80,18 +78,19 @@ public record NodeConfig(
             Optional<DiscoveryFlags> discovery) {}
 
     /**
-     * The clocks of Raft.
+     * Raft timing and election settings.
      *
-     * @param headStart flag initial-election-tick-advance
+     * @param headStart {@code --initial-election-tick-advance}
      */
     public record Timing(Duration heartbeat, Duration electionTimeout, boolean preVote, boolean headStart) {}
 
     /**
-     * What the member stores, how much of it, and for how long.
+     * Storage, retention and compaction settings.
      *
-     * @param quotaBytes effective; -1: none
-     * @param diskReserveBytes 0: none
-     * @param backend keeps the store; empty: the library that made it; for a new store, the best library for this machine
+     * @param quotaBytes the effective quota; -1 for none
+     * @param diskReserveBytes 0 for none
+     * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a
+     *     new store
      */
     public record History(
             long snapshotCount,
@@ -105,10 +104,10 @@ public record NodeConfig(
             Optional<StorageEngine> backend) {}
 
     /**
-     * Limits on requests of clients, and optional services.
+     * Limits on client requests, and optional services.
      *
-     * @param learnerReads a learner answers linearizable reads, too
-     * @param gateway serve the API as JSON, too
+     * @param learnerReads whether a learner serves linearizable reads
+     * @param gateway whether the JSON gateway is enabled
      */
     public record Limits(
             int maxTxnOps,
@@ -124,17 +123,17 @@ public record NodeConfig(
             Set<String> hostWhitelist) {}
 
     /**
-     * TLS by the kind of connection.
+     * TLS settings for clients and peers.
      *
-     * @param anyPeerHost let members in whatever host their certificate is for
+     * @param anyPeerHost accept a peer's certificate regardless of the hosts it names
      */
     public record Security(TlsSettings clients, TlsSettings peers, int selfSignedYears, boolean anyPeerHost) {}
 
     /**
      * Durations above which an operation is logged as slow (spec OP-105).
      *
-     * @param apply of a command, on each member
-     * @param unaryRequest of a client's call, from its arrival to its answer
+     * @param apply for applying a command, on each member
+     * @param unaryRequest for a unary call, from arrival to response
      */
     public record Warnings(Duration apply, Duration unaryRequest) {}
 
@@ -144,17 +143,17 @@ public record NodeConfig(
     private static final Duration DEFAULT_PAUSE = Duration.ofMillis(10);
     private static final Duration DEFAULT_PROGRESS = Duration.ofMinutes(10);
 
-    /** How often the remaining life of leases is replicated (spec L-7); 0 if that is switched off. */
+    /** Returns how often the remaining TTLs of leases are replicated (spec L-7); zero if checkpoints are disabled. */
     public Duration leaseCheckpoints() {
         return gates.getOrDefault(FeatureGate.LeaseCheckpoint, false) ? LEASE_CHECKPOINTS : Duration.ZERO;
     }
 
-    /** The same configuration with founders that were found meanwhile. */
+    /** Returns a copy with the initial members that discovery found. */
     public NodeConfig withFounders(Map<String, List<Url>> founders) {
         return with(founders, founding.existing());
     }
 
-    /** The same configuration for a member that joins an existing cluster of these members. */
+    /** Returns a copy that joins an existing cluster of these members. */
     public NodeConfig joining(Map<String, List<Url>> members) {
         return with(members, true);
     }
@@ -187,6 +186,11 @@ public record NodeConfig(
                 extensiveMetrics);
     }
 
+    /**
+     * Builds the configuration from validated flags. Blocks on DNS if {@code --discovery-srv} is set.
+     *
+     * @throws ConfigException if the SRV lookup fails, or the auth or audit flags are invalid
+     */
     public static NodeConfig of(FlagValues settings) throws ConfigException {
         var name = settings.text("name");
         var dataDir = Path.of(settings.optional("data-dir").orElse(name + ".etcd"));
@@ -236,7 +240,7 @@ public record NodeConfig(
                         : Duration.ZERO);
     }
 
-    /** With only a name, the cluster is this member (spec OP-34). */
+    /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
     private static Founding founding(FlagValues settings, String name, Path walDir) throws ConfigException {
         var discovery = DiscoveryFlags.of(settings);
         return new Founding(
@@ -253,7 +257,7 @@ public record NodeConfig(
         if (settings.isSet("initial-cluster")) return settings.urlMap("initial-cluster");
         var own = settings.urls("initial-advertise-peer-urls");
         var domain = settings.text("discovery-srv");
-        // A member that has been in a cluster needs no name server to go on with it.
+        // A member that has a WAL restarts without DNS.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
         return SrvRecords.founders(
                 System.getProperty("java.naming.provider.url", "dns:"),
@@ -264,9 +268,9 @@ public record NodeConfig(
     }
 
     /**
-     * Reads flags by their names without dashes.
+     * Parses and validates flags, given by name without leading dashes.
      *
-     * @throws IllegalArgumentException if a flag is unknown, or its value makes no sense
+     * @throws IllegalArgumentException if a flag is unknown or its value is invalid
      */
     public static NodeConfig parse(Map<String, String> flags) {
         List<String> words = flags.entrySet().stream()

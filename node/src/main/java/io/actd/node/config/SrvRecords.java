@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.directory.InitialDirContext;
 
-/** The founders of a cluster as DNS names them (spec OP-50). The JDK asks DNS through JNDI; texts alone are read from it. */
+/**
+ * Discovers the initial members from DNS SRV records (spec OP-50). The JDK queries DNS through JNDI; only strings are
+ * read from it.
+ */
 @SuppressWarnings({"BanJNDI", "JdkObsolete"})
 final class SrvRecords {
     private static final String FACTORY = "com.sun.jndi.dns.DnsContextFactory";
@@ -33,10 +36,10 @@ final class SrvRecords {
     }
 
     /**
-     * Peer URLs by member name. Only this member's name is known here; the others are numbered.
+     * Returns peer URLs by member name. Only this member's name is known; the other members are numbered.
      *
-     * @param servers {@code dns:} for those of the system, or {@code dns://host:port}
-     * @param suffix of the service's name, empty if there is none
+     * @param servers {@code dns:} for the system's resolvers, or {@code dns://host:port}
+     * @param suffix the suffix of the service name, or empty
      * @param own this member's peer URLs
      */
     static Map<String, List<Url>> founders(String servers, String domain, String suffix, String name, List<Url> own)

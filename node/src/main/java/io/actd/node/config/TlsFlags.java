@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The flags about TLS (spec operations.md §12). */
+/** Reads the TLS flags (spec operations.md §12). */
 final class TlsFlags {
     private final FlagValues settings;
 

@@ -4,14 +4,14 @@ import io.actd.node.flag.FlagValues;
 import java.util.Optional;
 
 /**
- * Where spans are sent, and how many calls are traced.
+ * Where spans are exported, and how many calls are sampled.
  *
- * @param address {@code host:port} of an OpenTelemetry collector that speaks OTLP over gRPC
- * @param instanceId empty: none
- * @param perMillion calls that are traced although their client does not ask for it
+ * @param address {@code host:port} of an OpenTelemetry collector (OTLP over gRPC)
+ * @param instanceId empty for none
+ * @param perMillion the sampling rate for calls that carry no trace context
  */
 public record TracingFlags(String address, String serviceName, String instanceId, long perMillion) {
-    /** Empty if nothing is to be traced. */
+    /** Returns empty if tracing is disabled. */
     static Optional<TracingFlags> of(FlagValues settings) {
         if (!settings.bool("enable-distributed-tracing")) return Optional.empty();
         return Optional.of(new TracingFlags(

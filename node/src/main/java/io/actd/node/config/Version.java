@@ -3,9 +3,11 @@ package io.actd.node.config;
 import io.actd.protocol.ServerVersion;
 import java.util.Locale;
 
-/** The versions that this program reports. */
+/** The versions that the server reports. */
 public final class Version {
-    /** The etcd version whose behaviour is offered: Status, {@code /version}, the cluster version. */
+    /**
+     * The etcd version that actd is compatible with, as reported by Status, {@code /version} and the cluster version.
+     */
     public static final String ETCD = ServerVersion.ETCD;
 
     /** The version of actd. */
@@ -13,17 +15,21 @@ public final class Version {
 
     private Version() {}
 
-    /** The four lines that scripts know (spec operations.md §1), with the version of actd where etcd names its commit. */
+    /**
+     * Returns the output of {@code --version}: etcd's four lines, which tools parse (spec operations.md §1), then
+     * actd's version.
+     */
     public static String text() {
         return """
                 etcd Version: %s
                 Git SHA: actd-%s
                 Go Version: java%s
                 Go OS/Arch: %s
-                """.formatted(ETCD, ACTD, Runtime.version().feature(), platform());
+                actd Version: %s
+                """.formatted(ETCD, ACTD, Runtime.version().feature(), platform(), ACTD);
     }
 
-    /** As Go writes it, e.g. {@code linux/amd64}. */
+    /** Returns the platform in Go's notation, e.g. {@code linux/amd64}. */
     public static String platform() {
         var arch = System.getProperty("os.arch", "");
         var os = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);

@@ -1,6 +1,6 @@
 /**
- * Makes the configuration of a member from raw settings: they are checked in the order and with the texts of etcd (spec
- * operations.md §4), then turned into records. The ids of a new cluster are computed here (spec OP-38).
+ * Builds a member's configuration from flag values: validates them in etcd's order and with etcd's messages (spec
+ * operations.md §4), then converts them to records. Also computes the IDs of a new cluster (spec OP-38).
  */
 @NullMarked
 package io.actd.node.config;

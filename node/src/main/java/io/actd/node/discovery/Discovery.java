@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the founders of a new cluster (spec OP-49). The operator has stored the {@code size} of the cluster below its token. Each
- * member adds itself, and the first {@code size} members found the cluster. Members of etcd and of actd read the same keys.
+ * Finds the initial members of a new cluster with etcd's v3 discovery protocol (spec OP-49). The operator stores the
+ * cluster {@code size} under the token. Each member registers itself, and the first {@code size} members bootstrap the
+ * cluster.
  */
 public final class Discovery {
     private static final Logger log = LoggerFactory.getLogger(Discovery.class);
@@ -44,10 +45,10 @@ public final class Discovery {
     }
 
     /**
-     * Blocks until all founders are known: their peer URLs by name.
+     * Blocks until all initial members have registered, and returns their peer URLs by name.
      *
-     * @param own peer URLs of this member
-     * @throws DiscoveryException if this member can not be one of them
+     * @param own this member's peer URLs
+     * @throws DiscoveryException if this member cannot be one of them, or the discovery cluster rejects a request
      */
     public static Map<String, List<Url>> founders(DiscoveryFlags flags, String name, List<Url> own)
             throws DiscoveryException {
@@ -61,7 +62,7 @@ public final class Discovery {
 
     private Map<String, List<Url>> join() throws DiscoveryException {
         int size = patiently(this::size);
-        founders(size); // throws, before anything is written, if this member comes too late
+        founders(size); // throws before anything is written if the cluster is full
         patiently(() -> {
             registry.put(ownKey, self);
             return true;
@@ -96,12 +97,12 @@ public final class Discovery {
             int size = Integer.parseInt(found.get().getValue().toStringUtf8());
             if (size > 0) return size;
         } catch (NumberFormatException e) {
-            // neither
+            // reported below
         }
         throw new DiscoveryException("discovery: size key is bad");
     }
 
-    /** At most {@code size} members, in the order in which they added themselves. */
+    /** Returns the first {@code size} members at most, in order of registration. */
     private List<KeyValue> founders(int size) throws DiscoveryException {
         var all = patiently(() -> registry.list(prefix + "/members/"));
         var first = all.subList(0, Math.min(size, all.size()));
@@ -129,7 +130,7 @@ public final class Discovery {
         }
     }
 
-    /** Repeats the step until the discovery service answers, with longer and longer pauses. */
+    /** Retries the step with exponential backoff until the discovery service responds. */
     private <T> T patiently(Step<T> step) throws DiscoveryException {
         for (long pause = 1000; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             try {
@@ -141,7 +142,7 @@ public final class Discovery {
                         .addKeyValue("discovery-endpoints", flags.endpoints())
                         .addKeyValue("error", e.getMessage())
                         .addKeyValue("retry-after-ms", pause)
-                        .log("the discovery service does not answer");
+                        .log("discovery service is unavailable; retrying");
                 pause(pause);
             }
         }

@@ -25,19 +25,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/**
- * The running cluster in which founders store their names and find those of the others. Blocking; asks one endpoint after the
- * other. One thread.
- */
+/** A blocking client of the discovery cluster that tries the endpoints in turn. Not thread-safe. */
 final class DiscoveryClient implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     private final DiscoveryFlags flags;
     private final List<ManagedChannel> channels = new ArrayList<>();
-    /** Index of the endpoint that answered last. */
+    /** The index of the endpoint that responded last. */
     private int current;
 
-    /** @throws IOException if a file of the flags can not be used */
+    /**
+     * @throws IOException if a TLS file cannot be loaded
+     */
     DiscoveryClient(DiscoveryFlags flags) throws IOException {
         this.flags = flags;
         for (var endpoint : flags.endpoints()) channels.add(channel(endpoint));
@@ -62,7 +61,7 @@ final class DiscoveryClient implements AutoCloseable {
         return builder.sslContext(tls.build()).build();
     }
 
-    /** The pairs below that prefix, in the order of their creation. */
+    /** Returns the key-values under the prefix, in order of creation. */
     List<KeyValue> list(String prefix) {
         var end = prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1);
         var request = RangeRequest.newBuilder()
@@ -80,7 +79,9 @@ final class DiscoveryClient implements AutoCloseable {
         call(kv -> kv.put(request.build()));
     }
 
-    /** @throws StatusRuntimeException of the last endpoint, if none answers */
+    /**
+     * @throws StatusRuntimeException the last endpoint's error, if none responds
+     */
     private <R> R call(Function<KVBlockingStub, R> rpc) {
         for (int tried = 1; ; tried++) {
             try {
@@ -109,7 +110,7 @@ final class DiscoveryClient implements AutoCloseable {
         return metadata;
     }
 
-    /** Whether another endpoint, or the same one later, may answer. */
+    /** Returns whether a retry, later or at another endpoint, may succeed. */
     static boolean isPassing(StatusRuntimeException failure) {
         var code = failure.getStatus().getCode();
         return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;

@@ -2,7 +2,7 @@ package io.actd.node.discovery;
 
 import org.jspecify.annotations.Nullable;
 
-/** This member can not be a founder of the cluster it was told to found. The message has the words of etcd. */
+/** Thrown if this member cannot join the new cluster through discovery. The message is worded as in etcd. */
 public final class DiscoveryException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/** The founders of a cluster find each other through another cluster that runs already. */
+/** etcd's v3 discovery: the initial members of a new cluster find each other through a running cluster. */
 @NullMarked
 package io.actd.node.discovery;
 

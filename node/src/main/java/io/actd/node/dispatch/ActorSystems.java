@@ -41,7 +41,7 @@ public final class ActorSystems {
         }
     }
 
-    /** Pekko's default scheduler, which also knows how to terminate its system. */
+    /** Pekko's default scheduler, extended so that it can terminate its actor system. */
     public static final class Scheduler extends LightArrayRevolverScheduler {
         private final Thread.UncaughtExceptionHandler fatalErrors;
         private final CompletableFuture<Boolean> closed = new CompletableFuture<>();

@@ -2,15 +2,15 @@ package io.actd.node.flag;
 
 import java.util.List;
 
-/** The syntax of Go's flag package (spec OP-1). */
+/** Parses a command line with the syntax of Go's flag package (spec OP-1). */
 public final class CommandLine {
     private CommandLine() {}
 
     /**
-     * Reads all arguments.
+     * Parses all arguments.
      *
-     * @throws UsageException for an unknown flag, a missing value or one of the wrong type
-     * @throws ConfigException for a stray word, or a flag under its old and its new name
+     * @throws UsageException for an unknown flag, or a missing or malformed value
+     * @throws ConfigException for a positional argument, or a flag given under both its deprecated and its current name
      */
     public static FlagValues parse(FlagTable table, List<String> args) throws UsageException, ConfigException {
         var settings = new FlagValues(table);

@@ -1,9 +1,13 @@
 package io.actd.node.flag;
 
-/** A setting makes no sense: logged as {@code failed to verify flags}, exit status 1 (spec operations.md §1, §4). */
+/**
+ * Thrown for an invalid configuration. Logged as {@code failed to verify flags}; exit status 1 (spec operations.md §1,
+ * §4).
+ */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception whose message is shown to the operator as it is. */
     public ConfigException(String message) {
         super(message);
     }

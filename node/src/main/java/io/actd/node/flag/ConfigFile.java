@@ -13,9 +13,12 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 
-/** The YAML file of {@code --config-file} (spec OP-7). Keys are flag names but for the maps below. */
+/**
+ * Reads the YAML file of {@code --config-file} (spec OP-7). Keys are flag names, except within the nested maps listed
+ * below.
+ */
 public final class ConfigFile {
-    /** Nested keys by map; the flag is prefix + key unless listed in {@link #SPECIAL}. */
+    /** The flag prefix of each nested map. The flag name is prefix + key, unless {@link #SPECIAL} lists the key. */
     private static final Map<String, String> PREFIXES = Map.of(
             "client-transport-security", "",
             "peer-transport-security", "peer-",
@@ -51,7 +54,11 @@ public final class ConfigFile {
         this.settings = new FlagValues(table);
     }
 
-    /** @throws ConfigException if the file can not be read or a value is of the wrong kind */
+    /**
+     * Reads flag values from the file. Unknown keys are ignored.
+     *
+     * @throws ConfigException if the file cannot be read or a value has the wrong type
+     */
     public static FlagValues read(FlagTable table, Path file) throws ConfigException {
         try (var reader = Files.newBufferedReader(file)) {
             var options = new LoaderOptions();
@@ -104,7 +111,7 @@ public final class ConfigFile {
         return dot < 0 ? key : PREFIXES.getOrDefault(key.substring(0, dot), "") + key.substring(dot + 1);
     }
 
-    /** Durations may be nanoseconds, as etcd wants them, or Go durations; a retention must be a quoted text. */
+    /** Durations may be nanoseconds, as in etcd, or Go durations. The compaction retention must be a quoted string. */
     private static String text(FlagTable.Named named, String key, Object value) throws ConfigException {
         if (value instanceof Collection<?> list) {
             return list.stream().map(String::valueOf).collect(Collectors.joining(","));

@@ -8,19 +8,19 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code ETCD_…} variables (spec OP-4, OP-5, OP-6). */
+/** Reads flags from {@code ETCD_…} environment variables (spec OP-4, OP-5, OP-6). */
 public final class EnvironmentVariables {
     private static final Logger log = LoggerFactory.getLogger(EnvironmentVariables.class);
     private static final String PREFIX = "ETCD_";
-    /** Read elsewhere, or meant for other programs. */
+    /** Variables that are read elsewhere or meant for other tools. */
     private static final Set<String> KNOWN = Set.of("ETCD_CONFIG_FILE", "ETCD_UNSUPPORTED_ARCH", "ETCD_VERIFY");
 
     private EnvironmentVariables() {}
 
     /**
-     * Takes over every variable that names a flag.
+     * Sets every flag that has a non-empty variable.
      *
-     * @throws ConfigException if a value is bad
+     * @throws ConfigException if a value is invalid
      * @throws ShadowedVariableException if the command line sets the same flag
      */
     public static void apply(FlagTable table, FlagValues settings, Map<String, String> environment)

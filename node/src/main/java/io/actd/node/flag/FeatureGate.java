@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Features that are switched by {@code --feature-gates} (spec operations.md §3, OP-21). Unlike in etcd, checkpoints of leases are
- * on by default, and are always stored.
+ * The features that {@code --feature-gates} toggles (spec operations.md §3, OP-21). Unlike in etcd, lease checkpoints
+ * are enabled by default and always persisted.
  */
 public enum FeatureGate {
     StopGRPCServiceOnDefrag(false, Stage.ALPHA),
@@ -19,7 +19,7 @@ public enum FeatureGate {
     FastLeaseKeepAlive(true, Stage.BETA),
     PriorityRequest(false, Stage.ALPHA);
 
-    /** How far a feature is trusted; {@code AllAlpha} and {@code AllBeta} switch a whole stage. */
+    /** The maturity of a feature. {@code AllAlpha} and {@code AllBeta} toggle a whole stage. */
     public enum Stage {
         ALPHA,
         BETA
@@ -39,14 +39,16 @@ public enum FeatureGate {
         this.stage = stage;
     }
 
+    /** Returns the gate's maturity in etcd. */
     public Stage stage() {
         return stage;
     }
 
     /**
-     * The state of every gate under {@code A=true,B=false}; a named gate overrides its stage, in whatever order they are given.
+     * Parses {@code A=true,B=false} and returns the state of every gate. A named gate overrides its stage, regardless
+     * of order.
      *
-     * @throws BadValueException for an unknown gate or a value that is no boolean
+     * @throws BadValueException for an unknown gate or a non-boolean value
      */
     public static Map<FeatureGate, Boolean> parse(String given) throws BadValueException {
         var stages = new EnumMap<Stage, Boolean>(Stage.class);

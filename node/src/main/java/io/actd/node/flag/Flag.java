@@ -9,11 +9,11 @@ import java.util.Locale;
  * @param defaultValue as it would be written on the command line
  */
 public record Flag(String name, FlagType type, String defaultValue, Standing standing, String help) {
-    /** How this server treats a flag. */
+    /** Whether actd implements a flag, accepts it without effect, or rejects any value but the default. */
     public enum Standing {
         WORKS,
         IGNORED,
-        REFUSED
+        REJECTED
     }
 
     /** The environment variable that sets this flag (spec OP-4). */

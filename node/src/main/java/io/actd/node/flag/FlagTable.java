@@ -14,17 +14,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** All flags, read once from {@code flags.table}; its head explains the notation. Immutable. */
+/** All flags, loaded from {@code flags.table}, whose header explains the notation. Immutable. */
 public final class FlagTable {
-    /** The meaning of a name on the command line. */
+    /** What a name on the command line refers to. */
     public sealed interface Named {
-        /** The flag itself. */
+        /** The current name of a flag. */
         record Current(Flag flag) implements Named {}
 
-        /** An old name of a flag (spec OP-9). */
+        /** A deprecated name of a flag (spec OP-9). */
         record Old(String name, Flag flag) implements Named {}
 
-        /** An old flag that became a feature gate (spec OP-9). */
+        /** A deprecated flag that became a feature gate (spec OP-9). */
         record OldGate(String name, FeatureGate gate) implements Named {}
     }
 
@@ -38,6 +38,7 @@ public final class FlagTable {
         this.names = names;
     }
 
+    /** Parses the {@code flags.table} resource. */
     public static FlagTable load() {
         var in = Objects.requireNonNull(FlagTable.class.getResourceAsStream("flags.table"));
         try (var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
@@ -84,27 +85,33 @@ public final class FlagTable {
         return new Named.Old(old, Objects.requireNonNull(flags.get(target), target));
     }
 
+    /** Looks up a current or deprecated name, given without dashes. */
     public Optional<Named> find(String name) {
         return Optional.ofNullable(names.get(name));
     }
 
-    /** The flag of that current name; asking for one that is not in the table is a programming error. */
+    /**
+     * Returns the flag with this current name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     public Flag get(String name) {
         var flag = flags.get(name);
         if (flag == null) throw new IllegalArgumentException("no flag " + name);
         return flag;
     }
 
+    /** Returns all flags in table order, including hidden ones. */
     public Collection<Flag> flags() {
         return flags.values();
     }
 
-    /** Every name that is understood, old ones included. */
+    /** Returns all accepted names, including deprecated ones. */
     public Collection<String> names() {
         return names.keySet();
     }
 
-    /** Flags by the titles of {@code --help}, in its order; those under {@code -} are not shown. */
+    /** Returns the flags by {@code --help} section, in order. The section {@code -} is hidden. */
     public Map<String, List<Flag>> groups() {
         return groups;
     }

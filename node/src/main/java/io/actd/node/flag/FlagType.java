@@ -3,12 +3,12 @@ package io.actd.node.flag;
 import java.util.List;
 
 /**
- * The values that a flag may have.
+ * The type of a flag's value.
  *
- * @param choices the allowed texts of a {@link Kind#CHOICE}, else empty
+ * @param choices the allowed values of a {@link Kind#CHOICE}; otherwise empty
  */
 public record FlagType(Kind kind, List<String> choices) {
-    /** The kinds of value. */
+    /** The types that {@code flags.table} can declare. */
     public enum Kind {
         STRING,
         BOOL,
@@ -45,7 +45,9 @@ public record FlagType(Kind kind, List<String> choices) {
         };
     }
 
-    /** @throws BadValueException if the text is no value of this type; the empty text passes where it means "unset" */
+    /**
+     * @throws BadValueException if the value is invalid for this type; an empty value is valid where it means "unset"
+     */
     void check(String value) throws BadValueException {
         switch (kind) {
             case STRING, LIST -> {}

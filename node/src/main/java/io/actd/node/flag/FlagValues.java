@@ -8,25 +8,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The value of every flag, wherever it came from. Values have passed the check of their type, so reading never fails.
- * Filled by one source, then only read; not thread-safe while it is filled.
+ * The values of all flags, from any source. Values are type-checked when set, so reading one as its declared type never
+ * fails. Not thread-safe while being populated; read-only afterwards.
  */
 public final class FlagValues {
     private final FlagTable table;
     private final Map<String, String> given = new HashMap<>();
-    /** The name each flag was given under: the old one if an old one was used. */
+    /** The name, current or deprecated, under which each flag was set. */
     private final Map<String, String> givenAs = new HashMap<>();
 
     private final Map<FeatureGate, Boolean> oldGates = new HashMap<>();
 
+    /** Creates values with every flag at its default. */
     public FlagValues(FlagTable table) {
         this.table = table;
     }
 
     /**
-     * Sets a flag; an old name sets the flag or feature gate that replaced it.
+     * Sets a flag. A deprecated name sets the flag or feature gate that replaced it.
      *
-     * @throws BadValueException if it is no value of the flag's type
+     * @throws BadValueException if the value is invalid for the flag's type
      */
     void set(FlagTable.Named named, String value) throws BadValueException {
         switch (named) {
@@ -49,12 +50,12 @@ public final class FlagValues {
         given.put(flag.name(), value);
     }
 
-    /** Whether the flag was given at all, be it with its default value. */
+    /** Returns whether the flag was set explicitly, even to its default. */
     public boolean isSet(String name) {
         return given.containsKey(table.get(name).name());
     }
 
-    /** Whether a name, current or old, was used by the source. */
+    /** Returns whether exactly this name, current or deprecated, was set. */
     boolean wasGiven(FlagTable.Named named) {
         return switch (named) {
             case FlagTable.Named.Current(var flag) -> flag.name().equals(givenAs.get(flag.name()));
@@ -63,14 +64,14 @@ public final class FlagValues {
         };
     }
 
-    /** Flags that were given and differ from their default. */
+    /** Returns the flags that differ from their defaults. */
     public List<Flag> changed() {
         return table.flags().stream()
                 .filter(f -> !given.getOrDefault(f.name(), f.defaultValue()).equals(f.defaultValue()))
                 .toList();
     }
 
-    /** Old names in use, each with the name to write instead. */
+    /** Returns the deprecated names that were used, sorted. */
     public List<String> oldNames() {
         return givenAs.entrySet().stream()
                 .filter(e -> table.find(e.getValue()).orElseThrow() instanceof FlagTable.Named.Old
@@ -80,44 +81,49 @@ public final class FlagValues {
                 .toList();
     }
 
+    /** Returns the unparsed value, or the default. */
     public String text(String name) {
         return given.getOrDefault(name, table.get(name).defaultValue());
     }
 
+    /** Returns the value of a {@code bool} flag. */
     public boolean bool(String name) {
         return read(name, FlagType::parseBool);
     }
 
+    /** Returns the value of an {@code int} or {@code uint} flag. */
     public long number(String name) {
         return read(name, FlagType::parseLong);
     }
 
+    /** Returns the value of a {@code duration} flag; it may be negative. */
     public Duration duration(String name) {
         return read(name, GoDuration::parse);
     }
 
-    /** Empty if the flag is empty. */
+    /** Returns the URLs, sorted and without duplicates; empty if the value is empty. */
     public List<Url> urls(String name) {
         return text(name).isEmpty() ? List.of() : read(name, Url::parseList);
     }
 
-    /** Empty if the flag is empty. */
+    /** Returns the URLs by member name; empty if the value is empty. */
     public Map<String, List<Url>> urlMap(String name) {
         return text(name).isEmpty() ? Map.of() : read(name, Url::parseMap);
     }
 
+    /** Returns the comma-separated elements, trimmed. */
     public List<String> list(String name) {
         var text = text(name);
         if (text.isEmpty()) return List.of();
         return Arrays.stream(text.split(",")).map(String::trim).toList();
     }
 
-    /** The value unless it is the empty text. */
+    /** Returns the value unless it is the empty string. */
     public Optional<String> optional(String name) {
         return Optional.of(text(name)).filter(t -> !t.isEmpty());
     }
 
-    /** The state of every feature gate, old gate flags included. */
+    /** Returns the state of every feature gate, taking deprecated gate flags into account. */
     public Map<FeatureGate, Boolean> gates() {
         var states = new HashMap<>(read("feature-gates", FeatureGate::parse));
         states.putAll(oldGates);

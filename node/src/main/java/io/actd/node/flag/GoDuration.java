@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Durations as Go writes them: {@code 1h30m}, {@code 1.5s}, {@code 100ms} (spec OP-2, OP-85). */
+/** Parses and formats durations in Go's notation: {@code 1h30m}, {@code 1.5s}, {@code 100ms} (spec OP-2, OP-85). */
 public final class GoDuration {
     private static final Pattern WHOLE = Pattern.compile("[+-]?((\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h))+");
     private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)");
@@ -21,7 +21,11 @@ public final class GoDuration {
 
     private GoDuration() {}
 
-    /** @throws BadValueException if the text is no duration, or longer than 292 years */
+    /**
+     * Parses a duration as Go's {@code time.ParseDuration} does.
+     *
+     * @throws BadValueException if the text is malformed or exceeds 292 years
+     */
     public static Duration parse(String text) throws BadValueException {
         if (text.equals("0") || text.equals("+0") || text.equals("-0")) return Duration.ZERO;
         if (!WHOLE.matcher(text).matches()) throw new BadValueException("time: invalid duration \"" + text + "\"");
@@ -37,7 +41,7 @@ public final class GoDuration {
         return Duration.ofNanos(nanos.longValue());
     }
 
-    /** The shortest exact form, e.g. {@code 1.135796ms}, {@code 1m0s}, {@code 0s}. */
+    /** Formats a duration exactly, e.g. {@code 1.135796ms}, {@code 1m0s}, {@code 0s}. */
     public static String format(Duration duration) {
         var nanos = duration.toNanos();
         if (nanos == 0) return "0s";

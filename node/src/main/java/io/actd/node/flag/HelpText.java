@@ -2,17 +2,17 @@ package io.actd.node.flag;
 
 import java.util.Locale;
 
-/** The texts of {@code --help}. */
+/** The output of {@code --help}. */
 public final class HelpText {
-    /** Printed to stderr after a wrong command line and before the list of flags. */
+    /** Printed to stderr after a usage error, and before the list of flags. */
     public static final String USAGE = """
             Usage:
 
               actd [flags]
-                Run a member. Without flags: a cluster of one on localhost:2379, data in default.etcd.
+                Start a member. Without flags, it forms a single-member cluster on localhost:2379 with its data in default.etcd.
 
               actd --config-file FILE
-                Run a member as the YAML file says; other flags and the environment are ignored.
+                Start a member with a YAML configuration file. Other flags and environment variables are ignored.
 
               actd --version
               actd --help
@@ -22,7 +22,7 @@ public final class HelpText {
 
     private HelpText() {}
 
-    /** Every flag with its default, grouped, for stdout. */
+    /** Returns every visible flag with its default, by section, for stdout. */
     public static String flags(FlagTable table) {
         var text = new StringBuilder();
         table.groups().forEach((title, flags) -> {
@@ -45,7 +45,7 @@ public final class HelpText {
         switch (flag.standing()) {
             case WORKS -> {}
             case IGNORED -> text.append(" (no effect)");
-            case REFUSED -> text.append(" (not yet)");
+            case REJECTED -> text.append(" (not yet)");
         }
         text.append('\n');
     }
@@ -61,9 +61,9 @@ public final class HelpText {
     }
 
     private static final String NOTES = """
-            [x] is the default. (no effect): accepted so that existing deployments start; there is nothing to tune here.
-            (not yet): a value other than the default stops the start, because it could not be honoured.
+            [x] is the default. (no effect): accepted for compatibility with etcd, and ignored.
+            (not yet): not implemented; any value other than the default is rejected at startup.
             Flags take one dash or two, and --flag=value or --flag value; booleans only --flag or --flag=false.
-            Durations: 300ms, 5s, 1h30m. Every flag is also an environment variable: --data-dir is ETCD_DATA_DIR.
+            Durations: 300ms, 5s, 1h30m. Flags can also be set as environment variables: --data-dir is ETCD_DATA_DIR.
             """;
 }

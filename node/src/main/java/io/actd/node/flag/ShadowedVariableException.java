@@ -1,6 +1,6 @@
 package io.actd.node.flag;
 
-/** A flag is set both on the command line and in the environment (spec OP-5); the start ends with status 1. */
+/** Thrown if a flag is set both on the command line and in the environment (spec OP-5). Exit status 1. */
 public final class ShadowedVariableException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public final class ShadowedVariableException extends Exception {
         this.variable = variable;
     }
 
-    /** {@code ETCD_NAME=value}. */
+    /** Returns the variable as {@code ETCD_NAME=value}. */
     public String variable() {
         return variable;
     }

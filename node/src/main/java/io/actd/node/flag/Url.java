@@ -8,17 +8,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A place to listen at or to be reached at (spec V1).
+ * A listen or advertise URL (spec V1).
  *
  * @param scheme http, https, unix or unixs
- * @param host without brackets; may be empty for http; the path of a unix URL
- * @param port empty for unix URLs
- * @param text as it was given
+ * @param host without brackets; may be empty for http; the socket path for a Unix URL
+ * @param port empty for Unix URLs
+ * @param text the URL as given
  */
 public record Url(String scheme, String host, String port, String text) {
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
 
-    /** @throws BadValueException with the text of V1 */
+    /**
+     * Parses one URL, ignoring surrounding white space.
+     *
+     * @throws BadValueException with the message of V1
+     */
     public static Url parse(String given) throws BadValueException {
         var text = given.trim();
         var mark = text.indexOf("://");
@@ -41,7 +45,7 @@ public record Url(String scheme, String host, String port, String text) {
                 scheme, bracketed ? host.substring(1, host.length() - 1) : host, authority.substring(colon + 1), text);
     }
 
-    /** A comma list, sorted by text without repetition. */
+    /** Parses a comma-separated list, and returns it sorted and without duplicates. */
     public static List<Url> parseList(String given) throws BadValueException {
         var texts = new TreeSet<String>();
         for (var part : given.split(",", -1)) texts.add(part.trim());
@@ -50,7 +54,7 @@ public record Url(String scheme, String host, String port, String text) {
         return List.copyOf(urls);
     }
 
-    /** {@code n1=url,n2=url,n2=url}: peer URLs by member name, in the order given. */
+    /** Parses {@code n1=url,n2=url,n2=url} into peer URLs by member name, in the order given. */
     public static Map<String, List<Url>> parseMap(String given) throws BadValueException {
         var byName = new LinkedHashMap<String, List<Url>>();
         for (var part : given.split(",", -1)) {
@@ -63,19 +67,22 @@ public record Url(String scheme, String host, String port, String text) {
         return byName;
     }
 
+    /** Returns whether the scheme is {@code https} or {@code unixs}. */
     public boolean secure() {
         return scheme.endsWith("s");
     }
 
+    /** Returns whether this is a Unix domain socket. */
     public boolean unix() {
         return scheme.startsWith("unix");
     }
 
-    /** {@code host:port} with another port, an IPv6 address in brackets. */
+    /** Returns {@code host:port} for the given port, with an IPv6 address in brackets. */
     public String authority(int otherPort) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + otherPort;
     }
 
+    /** Returns the TCP port. Not defined for Unix URLs. */
     public int portNumber() {
         return Integer.parseInt(port);
     }

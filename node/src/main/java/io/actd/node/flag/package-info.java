@@ -1,6 +1,6 @@
 /**
- * Where settings come from: command line, environment, configuration file (spec operations.md §1, §2). The flags
- * themselves are data, in {@code flags.table}; whatever the source, the outcome is one {@link FlagValues}.
+ * Parses settings from the command line, the environment or a configuration file into {@link FlagValues} (spec
+ * operations.md §1, §2). The flags are defined in {@code flags.table}.
  */
 @NullMarked
 package io.actd.node.flag;

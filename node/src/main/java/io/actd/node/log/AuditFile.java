@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of the audit log. Lines are gathered in memory, and a thread of their own writes them ten times a second, so no
- * request waits for the disk. If the disk is full or too slow, memory fills up to a limit; then lines are dropped and
- * counted, or requests wait, as the operator chose.
+ * Writes the audit log. Lines are buffered in memory and flushed by a dedicated thread every 100 ms, so requests do not
+ * wait for the disk. If the disk is full or too slow, the buffer fills up to a limit. Then, depending on
+ * {@code --audit-log-overflow}, lines are dropped and counted, or requests wait.
  */
 public final class AuditFile implements AuditSink, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
@@ -24,7 +24,9 @@ public final class AuditFile implements AuditSink, AutoCloseable {
     private static final CompletableFuture<?> ROOM = CompletableFuture.completedFuture(null);
 
     private final RotatingFile file;
-    /** Lines are dropped beyond it: answers to waiting requests must find room, too. */
+    /**
+     * Lines beyond this size are dropped. If requests wait, it leaves capacity for the lines of those already admitted.
+     */
     private final int mostBytes;
 
     private final boolean waits;
@@ -35,7 +37,11 @@ public final class AuditFile implements AuditSink, AutoCloseable {
     private @Nullable Thread writer;
     private volatile CompletableFuture<?> room = ROOM;
 
-    /** @throws IOException if the file can not be opened */
+    /**
+     * Opens the file for appending, creating it if necessary.
+     *
+     * @throws IOException if the file cannot be opened
+     */
     public AuditFile(AuditSettings settings) throws IOException {
         this.file = new RotatingFile(settings.file(), settings.rotation());
         this.waits = settings.waits();
@@ -47,7 +53,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
         return room;
     }
 
-    /** Lines lost since the start. */
+    /** Returns the number of lines dropped since startup. */
     public synchronized long dropped() {
         return dropped;
     }
@@ -67,7 +73,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
         System.arraycopy(line, 0, gathered, length, lineBytes);
         boolean wasSmall = length < LIMIT_BYTES / 2;
         length += lineBytes;
-        if (wasSmall && length >= LIMIT_BYTES / 2) notifyAll(); // too many to wait for the next turn
+        if (wasSmall && length >= LIMIT_BYTES / 2) notifyAll(); // flush early
         if (waits && length > LIMIT_BYTES && room.isDone()) room = new CompletableFuture<>();
     }
 
@@ -98,24 +104,24 @@ public final class AuditFile implements AuditSink, AutoCloseable {
         try {
             file.close();
         } catch (IOException e) {
-            log.atWarn().addKeyValue("error", e.getMessage()).log("the audit log can not be closed");
+            log.atWarn().addKeyValue("error", e.getMessage()).log("failed to close audit log");
         }
     }
 
-    /** Whole lines, in pieces that are small beside the size at which files are put aside. */
+    /** Writes whole lines, in chunks that are small compared with the rotation size. */
     private void write(byte[] chunk, int from, int to) {
         int begin = from;
         while (begin < to) {
             int end = Math.min(to, begin + PIECE_BYTES);
             while (end > begin && chunk[end - 1] != '\n') end--;
-            if (end == begin) end = begin + PIECE_BYTES; // a line with many changes
+            if (end == begin) end = begin + PIECE_BYTES; // a line longer than a chunk
             while (chunk[end - 1] != '\n') end++;
             insist(chunk, begin, end - begin);
             begin = end;
         }
     }
 
-    /** Tries until it works or the member ends; then the lines are lost, and counted. */
+    /** Retries until the write succeeds or the log is closed; in that case the lines count as dropped. */
     private void insist(byte[] chunk, int offset, int bytes) {
         for (int failures = 0; ; failures++) {
             try {
@@ -124,9 +130,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
                 return;
             } catch (IOException e) {
                 if (failures % 60 == 0) {
-                    log.atWarn()
-                            .addKeyValue("error", e.getMessage())
-                            .log("the audit log can not be written; tries again");
+                    log.atWarn().addKeyValue("error", e.getMessage()).log("failed to write audit log; retrying");
                 }
                 synchronized (this) {
                     if (closed) {
@@ -140,7 +144,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
     }
 
     private static void warn(long lost) {
-        log.atWarn().addKeyValue("lines", lost).log("the audit log's disk is too slow or full: lines were dropped");
+        log.atWarn().addKeyValue("lines", lost).log("dropped audit log lines; the disk is full or too slow");
     }
 
     private void report(long lost) {
@@ -158,8 +162,8 @@ public final class AuditFile implements AuditSink, AutoCloseable {
         if (room.isDone()) full.complete(null);
     }
 
-    /** Waits; the caller holds the lock. */
-    @SuppressWarnings("WaitNotInLoop") // waking early does no harm
+    /** The caller must hold the lock. */
+    @SuppressWarnings("WaitNotInLoop") // a spurious wake-up is harmless
     private void pause(long millis) {
         try {
             wait(millis);
@@ -168,7 +172,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
         }
     }
 
-    /** Writes the lines that are left. */
+    /** Flushes the remaining lines, waiting at most 10 s. */
     @Override
     public void close() {
         Thread last;
@@ -181,7 +185,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
             if (last == null) file.close();
             else last.join(10 * RETRY_MILLIS);
         } catch (IOException | InterruptedException e) {
-            log.atWarn().addKeyValue("error", e.getMessage()).log("the audit log can not be closed");
+            log.atWarn().addKeyValue("error", e.getMessage()).log("failed to close audit log");
         }
     }
 }

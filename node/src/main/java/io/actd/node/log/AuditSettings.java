@@ -14,8 +14,8 @@ import java.util.Set;
 /**
  * The settings of the audit log.
  *
- * @param prefixes of keys; empty: all
- * @param waits requests wait while the log has no room for their lines; else these lines are dropped and counted
+ * @param prefixes the key prefixes to audit; empty for all keys
+ * @param waits whether requests wait while the buffer is full; otherwise their lines are dropped and counted
  */
 public record AuditSettings(
         Path file,
@@ -23,7 +23,11 @@ public record AuditSettings(
         List<ByteString> prefixes,
         boolean waits,
         LogSettings.Rotation rotation) {
-    /** Empty if there is no such log. */
+    /**
+     * Reads the audit flags. Returns empty if auditing is disabled.
+     *
+     * @throws ConfigException for an unknown kind or an invalid rotation setting
+     */
     public static Optional<AuditSettings> from(FlagValues settings) throws ConfigException {
         if (settings.text("audit-log").isEmpty()) return Optional.empty();
         return Optional.of(new AuditSettings(

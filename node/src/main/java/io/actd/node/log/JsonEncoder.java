@@ -7,7 +7,7 @@ import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** One JSON object a line with level, ts, caller and msg first (spec OP-83). */
+/** Writes one JSON object per line, starting with level, ts, caller and msg (spec OP-83). */
 final class JsonEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NONE = new byte[0];
     private final ZoneId zone = ZoneId.systemDefault();

@@ -6,14 +6,18 @@ import java.util.Locale;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
-/** Level names of etcd's log (spec OP-83) on top of logback's. */
+/** Maps between etcd's log levels (spec OP-83) and logback's. */
 public final class LogLevels {
-    /** Turns an error into a {@code fatal} line: the process ends right after it. */
+    /** Marks an error as {@code fatal}: the process exits right after logging it. */
     public static final Marker FATAL = MarkerFactory.getMarker("FATAL");
 
     private LogLevels() {}
 
-    /** @throws IllegalArgumentException if etcd knows no such level (spec V17) */
+    /**
+     * Returns the logback threshold for an etcd level name.
+     *
+     * @throws IllegalArgumentException if etcd has no such level (spec V17)
+     */
     public static Level threshold(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "debug" -> Level.DEBUG;
@@ -24,7 +28,7 @@ public final class LogLevels {
         };
     }
 
-    /** Whether only fatal lines pass: we never write dpanic or panic. */
+    /** Returns whether the level admits only fatal lines; actd never logs at dpanic or panic. */
     static boolean onlyFatal(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "dpanic", "panic", "fatal" -> true;

@@ -10,10 +10,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of an event that both formats write: the time, the place, the fields. */
+/** The parts of a log line that both formats share: timestamp, caller and fields. */
 final class LogLine {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSXX");
-    /** Frames between the encoder and the line that logs; the walk ends earlier as a rule. */
+    /** The maximum number of stack frames searched for the caller. */
     private static final int FRAMES = 40;
 
     private static final StackWalker WALKER = StackWalker.getInstance();
@@ -26,8 +26,9 @@ final class LogLine {
     }
 
     /**
-     * {@code package/File.java:line} if the logging class is found among the nearest frames, {@code package/Class}
-     * otherwise, as for lines that Pekko hands over on another thread. Lines are sampled, so the walk is cheap enough.
+     * Returns {@code package/File.java:line} if the logging class is among the nearest frames. Otherwise returns
+     * {@code package/Class}, as for lines that Pekko logs on another thread. Sampling bounds the cost of the stack
+     * walk.
      */
     static String caller(String loggerName) {
         var dot = loggerName.lastIndexOf('.');
@@ -43,12 +44,12 @@ final class LogLine {
         return prefix + loggerName.substring(dot + 1);
     }
 
-    /** etcd names the logger of the raft lines only. */
+    /** As in etcd, only Raft's lines have a logger name. */
     static @Nullable String logger(ILoggingEvent event) {
         return event.getLoggerName().startsWith("io.actd.actors.role.") ? "raft" : null;
     }
 
-    /** Key-values in order, then the error and, for errors, its stack. */
+    /** Emits the key-values in order, then the exception's message and, at error level, its stack trace. */
     static void fields(ILoggingEvent event, BiConsumer<String, @Nullable Object> field) {
         var pairs = event.getKeyValuePairs();
         var hasError = false;

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Per second, level and message text the first 100 lines pass, then each 100th (spec OP-86). Counters are shared by
- * texts of equal hash: a rare line may be lost in a flood, memory is bounded.
+ * Samples the log: for each level and message, the first 100 lines of a second pass, then every 100th (spec OP-86).
+ * Messages with the same hash share a counter, which bounds memory but may drop a rare line during a flood.
  */
 final class LogSampler extends Filter<ILoggingEvent> {
     private static final int SLOTS = 4096;

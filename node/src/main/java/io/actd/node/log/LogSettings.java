@@ -20,28 +20,32 @@ import java.util.Optional;
 public record LogSettings(String level, boolean console, List<String> outputs, Optional<Rotation> rotation) {
     private static final long DEFAULT_MEGABYTES = 100;
 
-    /** In force until the flags have been read. */
+    /** Used until the flags have been parsed. */
     public static final LogSettings DEFAULT = new LogSettings("info", false, List.of("default"), Optional.empty());
 
     /**
-     * When a file is put aside (spec OP-87).
+     * Log rotation settings (spec OP-87).
      *
-     * @param maxMegabytes size at which it is
-     * @param maxAgeDays backups older than that are deleted; 0: never
-     * @param maxBackups backups kept; 0: all
-     * @param localTime time zone of the backups' names
-     * @param compress gzip the backups
+     * @param maxMegabytes the size at which the file is rotated
+     * @param maxAgeDays older backups are deleted; 0 for no limit
+     * @param maxBackups the number of backups to keep; 0 for all
+     * @param localTime whether backup names use local time instead of UTC
+     * @param compress whether to gzip backups
      */
     public record Rotation(long maxMegabytes, long maxAgeDays, int maxBackups, boolean localTime, boolean compress) {}
 
-    /** Whether a line of that level goes to standard error. The last line of a process, which is fatal, counts as an error. */
+    /** Returns whether a line of this level is written to stderr. A fatal line counts as an error. */
     boolean reachesStandardError(Level level) {
         return (outputs.contains("default") || outputs.contains("stderr"))
                 && !outputs.contains("/dev/null")
                 && level.isGreaterOrEqual(LogLevels.threshold(this.level));
     }
 
-    /** @throws ConfigException with the texts of V13, V18 and V22 */
+    /**
+     * Reads the logging flags.
+     *
+     * @throws ConfigException with the messages of V13, V18 and V22
+     */
     public static LogSettings from(FlagValues settings) throws ConfigException {
         var logger = settings.text("logger");
         if (logger.equals("capnslog")) throw new ConfigException("--logger=capnslog is removed in v3.5");

@@ -18,28 +18,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import org.slf4j.LoggerFactory;
 
-/** Configures logback for a process that is one member, in code: no XML is read. */
+/** Configures logback programmatically for the standalone server. No XML is read. */
 public final class Logging {
     private static volatile LogSettings current = LogSettings.DEFAULT;
 
     private Logging() {}
 
-    /** Sets the format of the log; to be called before the first line. {@link #configure} then applies what the flags say. */
+    /** Installs the default format; call it before anything is logged. {@link #configure} later applies the flags. */
     public static void begin() {
         try {
             configure(LogSettings.DEFAULT);
         } catch (IOException e) {
-            throw new IllegalStateException("standard error can not be opened", e);
+            throw new IllegalStateException("cannot open standard error", e);
         }
     }
 
-    /** @throws IOException if an output can not be opened; logging is then as it was before */
+    /**
+     * Replaces the current configuration.
+     *
+     * @throws IOException if an output cannot be opened; the configuration is then unchanged
+     */
     public static void configure(LogSettings settings) throws IOException {
         apply((LoggerContext) LoggerFactory.getILoggerFactory(), settings);
         current = settings;
     }
 
-    /** Writes the reason why the process ends to the terminal, unless the terminal has shown it as a log line of that level. */
+    /** Prints why the process exits to stderr, unless it has already been logged there at level {@code logged}. */
     public static void lastWords(PrintStream err, org.slf4j.event.Level logged, String reason) {
         if (!current.reachesStandardError(Level.convertAnSLF4JLevel(logged))) err.println("actd: " + reason);
     }
@@ -52,12 +56,12 @@ public final class Logging {
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
         root.setLevel(LogLevels.threshold(settings.level()));
-        // Pekko's own lines matter only when something is wrong.
-        // At INFO, Netty logs each frame that a client sends on a stream that was reset.
+        // Pekko's lines matter only when something is wrong. At INFO, Netty logs each frame that a client sends on a
+        // reset stream.
         context.getLogger("io.netty").setLevel(Level.WARN);
         context.getLogger("org.apache.pekko").setLevel(root.getLevel() == Level.DEBUG ? Level.INFO : Level.WARN);
-        // This logger reports streams that end because a peer or a client left.
-        // The owner of a stream logs that where it matters.
+        // This logger reports streams that fail because a peer or client disconnected. The stream's owner logs that
+        // where it matters.
         context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
         for (var stream : streams) root.addAppender(appender(context, stream, settings));
     }

@@ -22,8 +22,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log file that is put aside as {@code name-<time>.ext} before it outgrows its size (spec OP-87). One write is one
- * line; a line never straddles two files. Used under the appender's lock.
+ * A log file that is renamed to {@code name-<time>.ext} before it exceeds its maximum size (spec OP-87). A write never
+ * spans two files. Not thread-safe.
  */
 final class RotatingFile extends OutputStream {
     private static final Set<StandardOpenOption> TO_CREATE =
@@ -46,13 +46,13 @@ final class RotatingFile extends OutputStream {
         this.size = Files.size(file);
     }
 
-    /** A new file is for its owner alone: it names users and keys. */
+    /** Creates the file with mode 0600, because it contains user names and keys. */
     private static FileOutputStream open(Path file) throws IOException {
         if (!Files.exists(file)) FileChannel.open(file, TO_CREATE, OWNER_ONLY).close();
         return new FileOutputStream(file.toFile(), true);
     }
 
-    /** Makes the file anew if somebody has moved, deleted or replaced it. */
+    /** Reopens the file if it has been moved, deleted or truncated. */
     void reopenIfMoved() throws IOException {
         if (Files.exists(file) && (!Files.isRegularFile(file) || Files.size(file) >= size)) return;
         out.close();
@@ -71,7 +71,7 @@ final class RotatingFile extends OutputStream {
         try {
             out.write(bytes, offset, length);
         } catch (IOException e) {
-            out.getChannel().truncate(size); // removes the half line that a full disk may have taken
+            out.getChannel().truncate(size); // removes a partial line left by a full disk
             throw e;
         }
         size += length;
@@ -88,10 +88,10 @@ final class RotatingFile extends OutputStream {
         awaitTidying();
     }
 
-    /** Goes on with the old file if there can be no new one. */
+    /** Keeps writing to the old file if a new one cannot be opened. */
     private void rotate() throws IOException {
         var zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-        // A fast disk fills a small file within a millisecond, and each backup needs a name of its own.
+        // A fast disk fills a small file within a millisecond, and backup names must be unique.
         rotatedMillis = Math.max(rotatedMillis + 1, System.currentTimeMillis());
         var stamp = STAMP.format(Instant.ofEpochMilli(rotatedMillis).atZone(zone));
         var backup = file.resolveSibling(stem() + "-" + stamp + extension());
@@ -104,13 +104,16 @@ final class RotatingFile extends OutputStream {
         tidying = Thread.ofPlatform().daemon().name("actd-log-rotation").start(() -> tidy(backup));
     }
 
-    /** Compresses and deletes backups on another thread: compressing a large file takes seconds, and every line would wait. */
+    /**
+     * Compresses and deletes backups. Runs on a separate thread, because compressing a large file would block logging
+     * for seconds.
+     */
     private void tidy(Path backup) {
         try {
             if (rotation.compress()) compress(backup);
             deleteSurplus();
         } catch (IOException e) {
-            System.err.println("actd: " + backup + " can not be tidied up: " + e.getMessage());
+            System.err.println("actd: failed to clean up log backup " + backup + ": " + e.getMessage());
         }
     }
 

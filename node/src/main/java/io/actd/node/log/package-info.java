@@ -1,4 +1,7 @@
-/** The log as etcd's operators know it: one JSON object a line on stderr (spec operations.md §9), written by logback. */
+/**
+ * Logging in etcd's format, by default one JSON object per line on stderr (spec operations.md §9), and the audit log
+ * file.
+ */
 @NullMarked
 package io.actd.node.log;
 

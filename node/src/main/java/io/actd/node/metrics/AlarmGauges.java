@@ -8,13 +8,17 @@ import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The active alarms, read when the metrics are shown (spec operations.md §8.4); alarms that are gone show 0. */
+/** The active alarms, read at each scrape (spec operations.md §8.4). Cleared alarms report 0. */
 final class AlarmGauges {
     private final MetricFamily<GaugeDataPoint> alarms;
     private final Set<AlarmMember> shown = new HashSet<>();
 
     AlarmGauges(MetricRegistry registry) {
-        alarms = registry.gauges("etcd_debugging_server_alarms", "Alarms that are on.", "server_id", "alarm_type");
+        alarms = registry.gauges(
+                "etcd_debugging_server_alarms",
+                "Whether the alarm is active (1) or cleared (0).",
+                "server_id",
+                "alarm_type");
     }
 
     synchronized void update(ReadApi member) {

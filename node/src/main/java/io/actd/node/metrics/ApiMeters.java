@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class ApiMeters implements ApiMetrics {
     private static final String[] METHOD = {"grpc_type", "grpc_service", "grpc_method"};
 
-    /** How etcd names the requests whose latency operators watch, by method. */
+    /** The {@code type} label of {@code etcd_server_request_duration_seconds}, by gRPC method. */
     private static final Map<String, String> REQUESTS = Map.of(
             "Range", "Range",
             "Put", "Put",
@@ -59,32 +59,34 @@ final class ApiMeters implements ApiMetrics {
     private final Map<Limit, CounterDataPoint> limits = new EnumMap<>(Limit.class);
 
     /**
-     * @param extensive keep handling times of every method
-     * @param slowUnary a unary call that takes longer is written to the log (spec OP-91)
-     * @param tracing null if no calls are traced
+     * @param extensive whether to record handling times for every method
+     * @param slowUnary unary calls that take longer are logged (spec OP-91)
+     * @param tracing null if tracing is disabled
      */
     ApiMeters(MetricRegistry registry, boolean extensive, Duration slowUnary, @Nullable Tracing tracing) {
         this.tracing = tracing;
         this.slowUnary = slowUnary;
         this.registry = registry;
-        started = registry.counters("grpc_server_started_total", "Calls that began.", METHOD);
+        started = registry.counters("grpc_server_started_total", "RPCs started.", METHOD);
         handled = registry.counters(
                 "grpc_server_handled_total",
-                "Calls that ended.",
+                "RPCs completed, by status code.",
                 "grpc_type",
                 "grpc_service",
                 "grpc_method",
                 "grpc_code");
-        messagesReceived = registry.counters("grpc_server_msg_received_total", "Messages from clients.", METHOD);
-        messagesSent = registry.counters("grpc_server_msg_sent_total", "Messages to clients.", METHOD);
+        messagesReceived =
+                registry.counters("grpc_server_msg_received_total", "gRPC messages received from clients.", METHOD);
+        messagesSent = registry.counters("grpc_server_msg_sent_total", "gRPC messages sent to clients.", METHOD);
         handlingTimes = extensive
                 ? registry.histograms(
-                        "grpc_server_handling_seconds", "Time to handle a call.", HistogramBuckets.HANDLING, METHOD)
+                        "grpc_server_handling_seconds", "Latency of RPCs.", HistogramBuckets.HANDLING, METHOD)
                 : null;
-        bytesReceived = registry.counter("etcd_network_client_grpc_received_bytes_total", "Bytes from gRPC clients.");
-        bytesSent = registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes to gRPC clients.");
+        bytesReceived =
+                registry.counter("etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC clients.");
+        bytesSent = registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.");
         clientRequests = registry.counters(
-                "etcd_server_client_requests_total", "Calls by client version.", "type", "client_api_version");
+                "etcd_server_client_requests_total", "Client requests by API version.", "type", "client_api_version");
         ranges = registry.histograms(
                 "etcd_server_range_duration_seconds", "Time to read a range.", HistogramBuckets.B3, "success");
         hashes = registry.histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the store.", HistogramBuckets.B7);
@@ -93,18 +95,19 @@ final class ApiMeters implements ApiMetrics {
         goodRanges = ranges.with("true");
         requests = registry.histograms(
                 "etcd_server_request_duration_seconds",
-                "Time to answer a request.",
+                "Latency of requests, by type.",
                 HistogramBuckets.B1,
                 "type",
                 "success");
-        healthSuccess = registry.counter("etcd_server_health_success", "Times /health was good.");
-        healthFailures = registry.counter("etcd_server_health_failures", "Times /health was bad.");
-        check = registry.gauges("etcd_server_healthcheck", "Last result of a check.", "type", "name");
-        var met = registry.counters("actd_client_limits_total", "Times that clients met a limit.", "limit");
+        healthSuccess = registry.counter("etcd_server_health_success", "Successful /health checks.");
+        healthFailures = registry.counter("etcd_server_health_failures", "Failed /health checks.");
+        check = registry.gauges("etcd_server_healthcheck", "Whether the last health check succeeded.", "type", "name");
+        var met = registry.counters("actd_client_limits_total", "Times that a client reached a limit.", "limit");
         for (var limit : Limit.values()) {
             limits.put(limit, met.with(limit.name().toLowerCase(Locale.ROOT)));
         }
-        checks = registry.counters("etcd_server_healthchecks_total", "Results of a check.", "type", "name", "status");
+        checks = registry.counters(
+                "etcd_server_healthchecks_total", "Health checks, by result.", "type", "name", "status");
     }
 
     @Override
@@ -159,9 +162,9 @@ final class ApiMeters implements ApiMetrics {
         return registry.scrape(format);
     }
 
-    /** Every counter of one method, found once. */
+    /** The series of one method, resolved once. */
     private final class MethodMeter implements Rpc {
-        /** The method's name in log lines; empty for streams, which may take as long as they like. */
+        /** The method's name in log lines; empty for streams, which are never logged as slow. */
         private final String unaryName;
 
         private final CounterDataPoint begun;
@@ -172,7 +175,10 @@ final class ApiMeters implements ApiMetrics {
         private final @Nullable DistributionDataPoint answered;
         private final @Nullable DistributionDataPoint refused;
 
-        /** @param request name of the request in {@code etcd_server_request_duration_seconds}; null if it is not there */
+        /**
+         * @param request the {@code type} label in {@code etcd_server_request_duration_seconds}; null if the method has
+         *     none
+         */
         MethodMeter(
                 String unaryName,
                 CounterDataPoint begun,

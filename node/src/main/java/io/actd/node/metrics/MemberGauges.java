@@ -12,7 +12,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The state of the member, read when it is shown; 0 until the member runs (spec operations.md §8.1, §8.2, §8.4). */
+/**
+ * The state of the member, read at each scrape; 0 until the member is running (spec operations.md §8.1, §8.2, §8.4).
+ */
 final class MemberGauges {
     private final MetricRegistry registry;
     private final PeerGauges peers;
@@ -27,15 +29,19 @@ final class MemberGauges {
         this.peers = new PeerGauges(registry);
         this.alarms = new AlarmGauges(registry);
         this.memory = new MemoryGauges(registry);
-        registry.gauge("etcd_server_quota_backend_bytes", "Space quota.")
+        registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
                 .set((double) config.history().quotaBytes());
-        registry.gauges("etcd_server_version", "Version offered.", "server_version")
+        registry.gauges(
+                        "etcd_server_version",
+                        "The etcd version that this server is compatible with.",
+                        "server_version")
                 .with(Version.ETCD)
                 .set(1);
-        registry.gauges("etcd_server_go_version", "Runtime.", "server_go_version")
+        registry.gauges("etcd_server_go_version", "The Java version.", "server_go_version")
                 .with("java" + Runtime.version().feature())
                 .set(1);
-        var gates = registry.gauges("etcd_server_feature_enabled", "Feature gates.", "name", "stage");
+        var gates =
+                registry.gauges("etcd_server_feature_enabled", "Whether the feature gate is enabled.", "name", "stage");
         config.gates()
                 .forEach((gate, on) ->
                         gates.with(gate.name(), gate.stage().name()).set(on ? 1 : 0));
@@ -50,7 +56,7 @@ final class MemberGauges {
                 m -> m.status().hasLeader() ? 1 : 0);
         reading(
                 "etcd_server_is_leader",
-                "Whether this member leads.",
+                "Whether this member is the leader.",
                 m -> m.status().isLeader() ? 1 : 0);
         reading("etcd_server_is_learner", "Whether this member is a learner.", MemberGauges::isLearner);
         reading("etcd_server_proposals_committed_total", "Commit index.", m ->
@@ -65,32 +71,35 @@ final class MemberGauges {
         counting("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
         counting("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
         counting("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
-        reading("etcd_debugging_mvcc_total_put_size_in_bytes", "Keys and values put.", m ->
+        reading("etcd_debugging_mvcc_total_put_size_in_bytes", "Total size of the keys and values put.", m ->
                 (double) m.state().store().operations().putBytes());
         reading("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m ->
                 (double) m.state().dbSizeBytes());
-        reading("etcd_mvcc_db_total_size_in_use_in_bytes", "Size that is in use.", m ->
+        reading("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store that is logically in use.", m ->
                 (double) m.state().dbSizeInUseBytes());
-        registry.gauge("etcd_mvcc_db_open_read_transactions", "Always 0: reads need no transaction of the store.");
+        registry.gauge("etcd_mvcc_db_open_read_transactions", "Always 0: reads do not open backend transactions.");
         reading("etcd_debugging_mvcc_keys_total", "Live keys.", m ->
                 (double) m.state().store().keyCount());
-        reading("etcd_debugging_mvcc_current_revision", "Newest revision.", m ->
+        reading("etcd_debugging_mvcc_current_revision", "Current revision.", m ->
                 (double) m.state().store().revision());
-        reading("etcd_debugging_mvcc_compact_revision", "Last compaction.", m ->
+        reading("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m ->
                 (double) m.state().store().compactedRevision());
-        registry.gauge("etcd_debugging_mvcc_pending_events_total", "Events not sent yet.");
-        registry.gauge("etcd_disk_defrag_inflight", "1 during defragmentation.");
-        registry.histogram("etcd_disk_backend_defrag_duration_seconds", "Never observed yet.", HistogramBuckets.B5);
+        registry.gauge("etcd_debugging_mvcc_pending_events_total", "Always 0: pending watch events are not counted.");
+        registry.gauge("etcd_disk_defrag_inflight", "Always 0: defragmentation is not tracked.");
+        registry.histogram(
+                "etcd_disk_backend_defrag_duration_seconds",
+                "Always empty: defragmentation is not tracked.",
+                HistogramBuckets.B5);
         registry.histogram(
                 "etcd_snap_fsync_duration_seconds",
-                "Never observed: there are no snapshot files, the store itself is marked in the log.",
+                "Always empty: actd writes no snapshot files.",
                 HistogramBuckets.B1);
     }
 
-    /** From now on the gauges show this member. */
+    /** Binds the gauges to the running member. */
     void show(MemberApi running) {
         member.set(running);
-        registry.gauges("etcd_server_id", "Id of this member.", "server_id")
+        registry.gauges("etcd_server_id", "ID of this member.", "server_id")
                 .with(MemberIds.hex(running.memberId()))
                 .set(1);
         var versions = registry.gauges("etcd_cluster_version", "Version of the cluster.", "cluster_version");
@@ -101,8 +110,8 @@ final class MemberGauges {
     }
 
     /**
-     * Shows 1 for the present cluster version and 0 for earlier ones: it is decided after the start and raised later (spec
-     * operations.md §8.1).
+     * Reports 1 for the current cluster version and 0 for earlier ones. The version is decided after startup and can
+     * change (spec operations.md §8.1).
      */
     private void showVersion(MemberApi running, MetricFamily<GaugeDataPoint> versions) {
         var full = running.state().members().clusterVersion();

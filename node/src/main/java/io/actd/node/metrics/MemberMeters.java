@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The metrics that a member reports while it works (spec operations.md §8.1, §8.2, §8.4). */
+/** The metrics that a member's actors record (spec operations.md §8.1, §8.2, §8.4). */
 final class MemberMeters implements MemberMetrics {
-    /** Kinds of commands whose apply times are kept apart. */
+    /** The values of the {@code op} label that are exported from startup. */
     private static final List<String> OPS = List.of(
             "Put",
             "DeleteRange",
@@ -70,19 +70,19 @@ final class MemberMeters implements MemberMetrics {
     private final @Nullable Tracing tracing;
 
     /**
-     * @param slowApply a command that takes longer to apply is counted and logged (spec OP-91)
-     * @param tracing null if no calls are traced
+     * @param slowApply applies that take longer are counted and logged (spec OP-91)
+     * @param tracing null if tracing is disabled
      */
     MemberMeters(MetricRegistry registry, Duration slowApply, @Nullable Tracing tracing) {
         this.tracing = tracing;
         this.slowApply = slowApply;
         walFsync = registry.histogram(
-                "etcd_disk_wal_fsync_duration_seconds", "Time to make the log durable.", HistogramBuckets.B1);
+                "etcd_disk_wal_fsync_duration_seconds", "Latency of WAL fsyncs.", HistogramBuckets.B1);
         walWrite = registry.histogram(
-                "etcd_disk_wal_write_duration_seconds", "Time to write the log.", HistogramBuckets.B1);
-        walBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.");
+                "etcd_disk_wal_write_duration_seconds", "Latency of WAL writes.", HistogramBuckets.B1);
+        walBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.");
         backendCommit = registry.histogram(
-                "etcd_disk_backend_commit_duration_seconds", "Time to commit to the store.", HistogramBuckets.B1);
+                "etcd_disk_backend_commit_duration_seconds", "Latency of backend commits.", HistogramBuckets.B1);
         apply = registry.histograms(
                 "etcd_server_apply_duration_seconds",
                 "Time to apply a command.",
@@ -92,37 +92,40 @@ final class MemberMeters implements MemberMetrics {
                 "success");
         for (var op : OPS) applied.put(op, apply.with("v3", op, "true"));
         proposalsFailed = registry.counter("etcd_server_proposals_failed_total", "Proposals that failed or timed out.");
-        leaderChanges = registry.counter("etcd_server_leader_changes_seen_total", "New leaders seen.");
+        leaderChanges = registry.counter("etcd_server_leader_changes_seen_total", "Leader changes seen.");
         slowReadIndexes =
-                registry.counter("etcd_server_slow_read_indexes_total", "Read indexes that had to be asked for again.");
-        readIndexesFailed = registry.counter("etcd_server_read_indexes_failed_total", "Read indexes that failed.");
+                registry.counter("etcd_server_slow_read_indexes_total", "ReadIndex requests that were retried.");
+        readIndexesFailed =
+                registry.counter("etcd_server_read_indexes_failed_total", "ReadIndex requests that failed.");
         leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases granted.");
         leasesRevoked = registry.counter("etcd_debugging_lease_revoked_total", "Leases revoked.");
         leasesRenewed = registry.counter("etcd_debugging_lease_renewed_total", "Leases renewed, seen by the leader.");
-        leasesExpired = registry.counter("etcd_debugging_server_lease_expired_total", "Leases that ran out.");
+        leasesExpired = registry.counter("etcd_debugging_server_lease_expired_total", "Leases expired.");
         events = registry.counter("etcd_debugging_mvcc_events_total", "Watch events sent.");
-        watchers = registry.gauge("etcd_debugging_mvcc_watcher_total", "Watches.");
-        slowWatchers = registry.gauge("etcd_debugging_mvcc_slow_watcher_total", "Watches that are catching up.");
+        watchers = registry.gauge("etcd_debugging_mvcc_watcher_total", "Active watchers.");
+        slowWatchers = registry.gauge("etcd_debugging_mvcc_slow_watcher_total", "Unsynced watchers.");
         watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.");
         compactedRows =
                 registry.counter("etcd_debugging_mvcc_db_compaction_keys_total", "Revisions removed by compactions.");
         compactions = registry.histogram(
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-                "Time to remove what a compaction leaves behind.",
+                "Time to delete the revisions of a compaction.",
                 HistogramBuckets.doubling(100, 14));
         leaseTtls = registry.histogram(
-                "etcd_debugging_lease_ttl_total", "Lives of leases in seconds.", HistogramBuckets.doubling(1, 24));
+                "etcd_debugging_lease_ttl_total",
+                "TTLs of granted leases, in seconds.",
+                HistogramBuckets.doubling(1, 24));
         installing = registry.gauge("etcd_server_snapshot_apply_in_progress_total", "1 while a snapshot is installed.");
         roundTrips = registry.histograms(
                 "etcd_network_peer_round_trip_time_seconds",
-                "Time of a heartbeat and its answer, seen by the leader.",
+                "Round-trip time of heartbeats, measured by the leader.",
                 HistogramBuckets.B2,
                 "To");
         lateHeartbeats = registry.counter(
                 "etcd_server_heartbeat_send_failures_total", "Heartbeats that could not be sent in time.");
         promotions = registry.counter("etcd_server_learner_promote_successes", "Learners promoted.");
         failedPromotions =
-                registry.counters("etcd_server_learner_promote_failures", "Learners that were not promoted.", "Reason");
+                registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
         slowApplies = registry.counter("etcd_server_slow_apply_total", "Applies that took too long.");
         snapshots = new SnapshotMeters(registry);
     }

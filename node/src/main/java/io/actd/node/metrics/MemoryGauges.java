@@ -4,14 +4,14 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
-/** Memory that the member holds for clients and peers, and its limits. */
+/** The usage and limit of each memory budget. */
 final class MemoryGauges {
     private final MetricFamily<GaugeDataPoint> held;
     private final MetricFamily<GaugeDataPoint> limits;
 
     MemoryGauges(MetricRegistry registry) {
-        held = registry.gauges("actd_memory_held_bytes", "What clients and peers sent and is still held.", "holder");
-        limits = registry.gauges("actd_memory_limit_bytes", "How much of it this holder may hold.", "holder");
+        held = registry.gauges("actd_memory_held_bytes", "Bytes currently charged to the memory budget.", "holder");
+        limits = registry.gauges("actd_memory_limit_bytes", "Limit of the memory budget in bytes.", "holder");
     }
 
     void update(MemoryBudgets memory) {

@@ -9,7 +9,10 @@ import io.actd.node.tracing.Tracing;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** All metrics of a node. The API layer and the member report to it; {@link #show} adds the state of the member once it runs. */
+/**
+ * All metrics of a node. The API layer, the peer network and the member record into it; {@link #show} adds the member's
+ * state.
+ */
 public final class NodeMetrics {
     private final MemberMeters member;
     private final PeerMeters peers;
@@ -18,8 +21,9 @@ public final class NodeMetrics {
     private final MetricRegistry registry = new MetricRegistry();
     private final @Nullable Tracing tracing;
 
+    /** Registers all metrics, and starts the span exporter if tracing is enabled. */
     public NodeMetrics(NodeConfig config) {
-        // The SDK is loaded only if calls are traced.
+        // The OpenTelemetry SDK is loaded only if tracing is enabled.
         tracing = config.tracing().isPresent() ? new Tracing(config.tracing().get()) : null;
         member = new MemberMeters(registry, config.warnings().apply(), tracing);
         peers = new PeerMeters(registry);
@@ -29,30 +33,32 @@ public final class NodeMetrics {
         ProcessMetrics.register(registry);
     }
 
+    /** Returns the recorder for the member's actors. */
     public MemberMetrics member() {
         return member;
     }
 
+    /** Returns the recorder for the peer network. */
     public PeerMetrics peers() {
         return peers;
     }
 
-    /** Its {@code exposition} is the body of {@code /metrics}. */
+    /** Returns the recorder for the API layer, which also renders {@code /metrics}. */
     public ApiMetrics api() {
         return api;
     }
 
-    /** Nothing is reported any more. */
+    /** Flushes pending spans and stops the span exporter, if any. */
     public void close() {
         if (tracing != null) tracing.close();
     }
 
-    /** @param dropped lines that the audit log has lost */
+    /** Registers the counter of dropped audit log lines. */
     public void showAudit(DoubleSupplier dropped) {
-        registry.counter("actd_audit_dropped_total", "Lines that the audit log had no room for.", dropped);
+        registry.counter("actd_audit_dropped_total", "Audit log lines dropped.", dropped);
     }
 
-    /** Gauges of the member's state show 0 before this call. */
+    /** Binds the gauges of the member's state, which report 0 until then. */
     public void show(MemberApi running) {
         gauges.show(running);
     }

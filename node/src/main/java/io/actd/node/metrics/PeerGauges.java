@@ -7,7 +7,7 @@ import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The other members, and which of them speak to this one, read when the metrics are shown (spec operations.md §8.3). */
+/** The known and the connected peers, read at each scrape (spec operations.md §8.3). */
 final class PeerGauges {
     private final MetricFamily<GaugeDataPoint> active;
     private final MetricFamily<GaugeDataPoint> known;
@@ -15,13 +15,14 @@ final class PeerGauges {
     private final Set<Long> shown = new HashSet<>();
 
     PeerGauges(MetricRegistry registry) {
-        active = registry.gauges("etcd_network_active_peers", "Peers that speak to this member.", "Local", "Remote");
+        active = registry.gauges("etcd_network_active_peers", "Whether the peer is connected.", "Local", "Remote");
         breaks = registry.counters(
-                "etcd_network_disconnected_peers_total", "Times a peer fell silent.", "Local", "Remote");
-        known = registry.gauges("etcd_network_known_peers", "Peers of this member.", "Local", "Remote");
+                "etcd_network_disconnected_peers_total", "Disconnections of the peer.", "Local", "Remote");
+        known = registry.gauges(
+                "etcd_network_known_peers", "Whether the peer is a member of the cluster.", "Local", "Remote");
     }
 
-    /** Members that are gone show 0. */
+    /** Removed members report 0. */
     synchronized void update(MemberApi member) {
         var local = MemberIds.hex(member.memberId());
         var now = new HashSet<Long>();

@@ -6,9 +6,9 @@ import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The metrics of the network between members (spec operations.md §8.3). */
+/** The metrics of the peer network (spec operations.md §8.3). */
 final class PeerMeters implements PeerMetrics {
-    /** Every counter of one peer, found once. */
+    /** The counters of one peer, resolved once. */
     private record Peer(
             CounterDataPoint sentBytes,
             CounterDataPoint sentFailures,
@@ -24,10 +24,12 @@ final class PeerMeters implements PeerMetrics {
 
     PeerMeters(MetricRegistry registry) {
         sentBytes = registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To");
-        sentFailures = registry.counters("etcd_network_peer_sent_failures_total", "Messages that did not leave.", "To");
-        receivedBytes = registry.counters("etcd_network_peer_received_bytes_total", "Bytes of a peer.", "From");
-        receivedFailures =
-                registry.counters("etcd_network_peer_received_failures_total", "Messages thrown away.", "From");
+        sentFailures = registry.counters(
+                "etcd_network_peer_sent_failures_total", "Messages that could not be sent to a peer.", "To");
+        receivedBytes =
+                registry.counters("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", "From");
+        receivedFailures = registry.counters(
+                "etcd_network_peer_received_failures_total", "Messages from a peer that were dropped.", "From");
         reachable = registry.gauges("actd_cluster_peer_reachable", "1 if Pekko Cluster reaches this peer.", "To");
     }
 

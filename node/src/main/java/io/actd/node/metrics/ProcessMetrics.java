@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The process as Linux and the runtime see it, read when it is shown (spec operations.md §8.5). */
+/** Process metrics from {@code /proc} and the JVM, read at each scrape (spec operations.md §8.5). */
 final class ProcessMetrics {
     private static final Path PROC = Path.of("/proc/self");
     private static final long PAGE_BYTES = 4096;
@@ -19,18 +19,21 @@ final class ProcessMetrics {
         registry.gauge("process_max_fds", "Limit of file descriptors.", ProcessMetrics::maxFiles);
         registry.gauge("os_fd_used", "Open file descriptors.", ProcessMetrics::openFiles);
         registry.gauge("os_fd_limit", "Limit of file descriptors.", ProcessMetrics::maxFiles);
-        registry.gauge("process_start_time_seconds", "Start of the process.", ProcessMetrics::startSeconds);
-        registry.counter("process_cpu_seconds_total", "Processor time used.", ProcessMetrics::cpuSeconds);
-        registry.gauge("go_goroutines", "Threads.", () -> ManagementFactory.getThreadMXBean()
+        registry.gauge(
+                "process_start_time_seconds",
+                "Start time of the process, in seconds since the epoch.",
+                ProcessMetrics::startSeconds);
+        registry.counter("process_cpu_seconds_total", "CPU time used.", ProcessMetrics::cpuSeconds);
+        registry.gauge("go_goroutines", "Live JVM threads.", () -> ManagementFactory.getThreadMXBean()
                 .getThreadCount());
-        registry.gauge("go_threads", "Threads.", () -> ManagementFactory.getThreadMXBean()
+        registry.gauge("go_threads", "Live JVM threads.", () -> ManagementFactory.getThreadMXBean()
                 .getThreadCount());
-        registry.gauges("go_info", "Runtime.", "version")
+        registry.gauges("go_info", "The Java version.", "version")
                 .with("java" + Runtime.version().feature())
                 .set(1);
         registry.gauge("go_memstats_alloc_bytes", "Heap in use.", ProcessMetrics::heapUsed);
         registry.gauge("go_memstats_heap_inuse_bytes", "Heap in use.", ProcessMetrics::heapUsed);
-        registry.gauge("go_memstats_sys_bytes", "Heap taken from the system.", () ->
+        registry.gauge("go_memstats_sys_bytes", "Heap committed by the JVM.", () ->
                 (double) Runtime.getRuntime().totalMemory());
     }
 
@@ -39,7 +42,7 @@ final class ProcessMetrics {
         return (double) (runtime.totalMemory() - runtime.freeMemory());
     }
 
-    /** Pages; 0 where there is no {@code /proc}. */
+    /** Returns a number of pages; 0 if there is no {@code /proc}. */
     private static double statm(int field) {
         try {
             return Double.parseDouble(Files.readString(PROC.resolve("statm")).split(" ")[field]);

@@ -8,7 +8,7 @@ import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
-/** Copies of the store that travel between members (spec operations.md §8.2, §8.3). */
+/** The metrics of snapshot transfers between members (spec operations.md §8.2, §8.3). */
 final class SnapshotMeters implements SnapshotMetrics {
     private final MetricFamily<CounterDataPoint> sent;
     private final MetricFamily<CounterDataPoint> notSent;
@@ -23,31 +23,33 @@ final class SnapshotMeters implements SnapshotMetrics {
     private final DistributionDataPoint durableTime;
 
     SnapshotMeters(MetricRegistry registry) {
-        sent = registry.counters("etcd_network_snapshot_send_success", "Stores sent to a peer.", "To");
-        notSent = registry.counters("etcd_network_snapshot_send_failures", "Stores that were not sent.", "To");
-        sending = registry.gauges("etcd_network_snapshot_send_inflights_total", "Stores being sent.", "To");
+        sent = registry.counters("etcd_network_snapshot_send_success", "Snapshots sent to a peer.", "To");
+        notSent = registry.counters("etcd_network_snapshot_send_failures", "Snapshots that failed to be sent.", "To");
+        sending = registry.gauges("etcd_network_snapshot_send_inflights_total", "Snapshots being sent.", "To");
         sendTime = registry.histograms(
                 "etcd_network_snapshot_send_total_duration_seconds",
-                "Time to send the store.",
+                "Time to send a snapshot.",
                 HistogramBuckets.B4,
                 "To");
-        received = registry.counters("etcd_network_snapshot_receive_success", "Stores received of a peer.", "From");
+        received =
+                registry.counters("etcd_network_snapshot_receive_success", "Snapshots received from a peer.", "From");
         notReceived = registry.counters(
-                "etcd_network_snapshot_receive_failures", "Stores that did not arrive whole.", "From");
-        receiving = registry.gauges("etcd_network_snapshot_receive_inflights_total", "Stores being received.", "From");
+                "etcd_network_snapshot_receive_failures", "Snapshots that failed to be received.", "From");
+        receiving =
+                registry.gauges("etcd_network_snapshot_receive_inflights_total", "Snapshots being received.", "From");
         receiveTime = registry.histograms(
                 "etcd_network_snapshot_receive_total_duration_seconds",
-                "Time to receive the store.",
+                "Time to receive a snapshot.",
                 HistogramBuckets.B4,
                 "From");
         readTime = registry.histogram(
                 "etcd_disk_backend_snapshot_duration_seconds",
-                "Time the store was read for a peer.",
+                "Time to read a snapshot for a peer.",
                 HistogramBuckets.B6);
         saveTime = registry.histogram(
-                "etcd_snap_db_save_total_duration_seconds", "Time to save a received store.", HistogramBuckets.B4);
+                "etcd_snap_db_save_total_duration_seconds", "Time to save a received snapshot.", HistogramBuckets.B4);
         durableTime = registry.histogram(
-                "etcd_snap_db_fsync_duration_seconds", "Time to make a received store durable.", HistogramBuckets.B1);
+                "etcd_snap_db_fsync_duration_seconds", "Time to fsync a received snapshot.", HistogramBuckets.B1);
     }
 
     @Override

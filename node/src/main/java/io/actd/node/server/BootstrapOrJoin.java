@@ -38,12 +38,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the place of a member without a log (ADR 8): the member founds a cluster together with all others, or joins the cluster
- * that they have. {@code --initial-cluster-state} does not choose between the two. With {@code existing}, the member also joins a
- * cluster with another id. It asks until it has a place, and logs what it waits for.
+ * Determines the identity of a member that has no WAL (ADR 8): it either bootstraps a cluster together with all other
+ * initial members, or joins the cluster that they already run. {@code --initial-cluster-state} does not choose between
+ * the two; {@code existing} only allows joining a cluster with a different ID. Polls the peers until there is a result,
+ * and logs what it is waiting for.
  */
 final class BootstrapOrJoin {
-    /** The identity of this member, and the history that its log will belong to. */
+    /** The identity of this member, and the cluster incarnation that its WAL will belong to. */
     record Arrived(MemberIdentity identity, Incarnation history) {}
 
     private record Heard(String from, int round, DescribeResponse answer) {}
@@ -55,7 +56,7 @@ final class BootstrapOrJoin {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
-    /** The pause once all members have been heard and only have to learn that from each other. */
+    /** The poll interval once all members have responded and only need to learn that from each other. */
     private static final Duration ASK_SOON = Duration.ofMillis(10);
 
     private static final Duration SAY_AGAIN = Duration.ofSeconds(10);
@@ -64,29 +65,32 @@ final class BootstrapOrJoin {
     private final InitialCluster cluster;
     private final ClusterDirectoryClient enquiry;
     private final long disk;
-    /** False if this member has been in a cluster: then it must not found another one. */
+    /** False if this member has belonged to a cluster, and so must not bootstrap another. */
     private final boolean mayFound;
 
     private final MemberIdentity founder;
     private final BootstrapProtocol founding;
     private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
-    /** The members to which a question is under way. A member is named by its first URL. */
+    /** The peers with a request in flight, each identified by its first URL. */
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
-    /** For each member that has responded to its last question, the URL at which it did. */
+    /** For each peer that responded to the last request, the URL at which it did. */
     private final Map<String, String> respondedAt = new ConcurrentHashMap<>();
 
     private final PeerIncarnations peers;
-    /** The members with this one's URLs of which some peer has said that they ran with another disk. */
+    /** The members with this member's URLs that, according to some peer, have run with another disk. */
     private final Set<MemberOfHistory> ranBefore = new HashSet<>();
 
     private long saidNanos = System.nanoTime();
     private volatile String obstacle = "";
-    /** The member whose place this disk wants, because it waits for one or has lost its own; 0 until that is known. */
+    /**
+     * The ID of the member that this disk asks to be registered for, because it has no disk yet or lost it; 0 while
+     * unknown.
+     */
     private volatile long seat;
 
     /**
-     * @param disk identity of this member's disk, which has no log
-     * @param mayFound false if the member has lost its log, so that its cluster surely exists
+     * @param disk the ID of this member's disk, which has no WAL
+     * @param mayFound false if the member has lost its WAL, so its cluster is known to exist
      */
     BootstrapOrJoin(InitialCluster cluster, ClusterDirectoryClient enquiry, long disk, boolean mayFound) {
         this.mayFound = mayFound;
@@ -104,10 +108,10 @@ final class BootstrapOrJoin {
         return founder.self().getID();
     }
 
-    /** The answer to other members that ask this one before it has a log. Any thread. */
+    /** Returns the response to peers that query this member before it has a WAL. Thread-safe. */
     DescribeResponse answer() {
         if (!mayFound) return NotReady.INSTANCE;
-        // The member that asks is there now, so it is asked at once instead of at the next turn.
+        // The requesting peer is evidently up, so query the silent peers now instead of at the next poll.
         cluster.others().stream()
                 .filter(urls -> !respondedAt.containsKey(urls.getFirst()))
                 .forEach(this::askLater);
@@ -115,9 +119,9 @@ final class BootstrapOrJoin {
     }
 
     /**
-     * Blocks until the identity of this member is settled.
+     * Blocks until the identity of this member is determined.
      *
-     * @throws StartupException if it can not be a member of that cluster
+     * @throws StartupException if it cannot be a member of the cluster
      */
     Arrived settle() throws StartupException {
         askAll();
@@ -144,7 +148,7 @@ final class BootstrapOrJoin {
         var from = next.from();
         switch (next.answer()) {
             case NotReady notReady -> peers.onResponse(from, 0);
-            // Whether its cluster has this member's URLs is not known yet, so it counts whatever its cluster ID.
+            // Whether its cluster has this member's URLs is not known yet, so it counts regardless of its cluster ID.
             case Starting starting ->
                 peers.onResponse(from, starting.incarnation().id());
             case Bootstrapping other -> {
@@ -161,9 +165,9 @@ final class BootstrapOrJoin {
         return null;
     }
 
-    // ---- a cluster that is there
+    // ---- joining an existing cluster
 
-    /** Whether the flags can mean this cluster; logs it if not. */
+    /** Returns whether the flags can refer to this cluster, and logs a mismatch. */
     private boolean isOwnCluster(String from, long clusterId, Incarnation history) {
         boolean own = cluster.isToJoin()
                 || clusterId == founder.clusterId()
@@ -175,7 +179,7 @@ final class BootstrapOrJoin {
     private @Nullable Arrived onDescribed(String from, Described described) throws StartupException {
         var running = described.cluster();
         if (!isOwnCluster(from, running.id(), running.incarnation())) {
-            // A restore with other flags changes the cluster ID. A cluster that has this member's URLs may hold the
+            // A restore with different flags changes the cluster ID. A cluster that has this member's URLs may hold the
             // real data.
             peers.onResponse(from, cluster.self(running) == null ? 0 : running.incarnationId());
             return null;
@@ -190,14 +194,16 @@ final class BootstrapOrJoin {
         if (histories.size() > 1) {
             seat = 0;
             obstructed(
-                    "the other members have different histories, and this member joins none of them: "
+                    "the other members belong to different cluster incarnations, so this member joins none of them: "
                             + String.join("; ", histories)
-                            + ". Start the members with the wrong history with empty data directories, or stop them and restart this member");
+                            + ". Start the members of the wrong incarnation with empty data directories, or stop them and restart this member");
         }
         return null;
     }
 
-    /** @param own the member that has this one's peer URLs */
+    /**
+     * @param own the member that has this member's peer URLs, if any
+     */
     private @Nullable Arrived join(String from, Described described, @Nullable Member own) throws StartupException {
         var running = described.cluster();
         if (own == null) {
@@ -210,7 +216,7 @@ final class BootstrapOrJoin {
         }
         return switch (running.diskStatus(own, disk)) {
             case REGISTERED -> arrived(cluster.joined(running, own), running);
-            // The same backup, restored again, has the same history id and has forgotten that this member ran.
+            // A second restore of the same backup has the same incarnation ID, but no record that this member ran.
             case FIRST ->
                 ranBefore.contains(new MemberOfHistory(running.incarnationId(), own.getID()))
                         ? null
@@ -225,26 +231,25 @@ final class BootstrapOrJoin {
                 if (described.replacementRemoved())
                     throw StartupException.because(
                             new LogRollbackException(
-                                    "this disk belonged to a member that was removed, and was then put back to an earlier state"));
+                                    "this disk belonged to a member that was removed, and was then rolled back to an earlier state"));
                 replaceLost(running, own);
                 yield null;
             }
         };
     }
 
-    /** From now on each question also asks the others to replace the lost disk by this one, until they have done so. */
+    /** Makes every further request ask the peers to replace the lost disk with this one. */
     private void replaceLost(ClusterDescription running, Member own) throws StartupException {
         var id = MemberIds.hex(own.getID());
         var lost = "member " + id + " has already been bootstrapped, and its data is not here: its disk was lost";
-        // The cluster's version must have this feature, and it can not rise while this member is away. Founders that
-        // told their disks have the feature in any case.
+        // The cluster version must support this feature, and cannot be raised while this member is down. Initial
+        // members that recorded their disk IDs always support it.
         boolean unable = running.incarnation().initialDisks().isEmpty()
                 && !running.version().isEmpty()
                 && !ServerVersion.parse(running.version()).has(Feature.LOST_DISKS_REPLACED);
         if (unable || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
         seat = own.getID();
-        obstructed(
-                lost + "; waiting until the others, of which a majority must be there, have replaced it by this one");
+        obstructed(lost + "; waiting for a quorum of the other members to replace it with this disk");
     }
 
     private static String remedy(ClusterDescription running, Member own) {
@@ -253,11 +258,11 @@ final class BootstrapOrJoin {
                 .map(member -> member.getClientURLs(0))
                 .collect(Collectors.joining(","));
         var etcdctl = "\"etcdctl --endpoints=" + endpoints + " member ";
-        return "to replace it, type " + etcdctl + "remove " + MemberIds.hex(own.getID()) + "\" and " + etcdctl + "add "
+        return "to replace it, run " + etcdctl + "remove " + MemberIds.hex(own.getID()) + "\" and " + etcdctl + "add "
                 + own.getName() + " --peer-urls=" + String.join(",", own.getPeerURLsList()) + "\", and start it again";
     }
 
-    /** As a member that the cluster was told of before it was started (spec OP-35). */
+    /** Joins as a member that was added before it was started (spec OP-35). */
     private Arrived joinAsAdded(ClusterDescription running) throws StartupException {
         return arrived(checkAdded(running), running);
     }
@@ -286,7 +291,7 @@ final class BootstrapOrJoin {
         return new Arrived(identity, history.id() == 0 ? Incarnation.legacy(running.id()) : history);
     }
 
-    /** Whether the cluster has a later version, whose entries this member might not understand (spec OP-35). */
+    /** Returns whether the cluster has a newer version, whose entries this member might not understand (spec OP-35). */
     private static boolean isNewer(String clusterVersion) {
         return !clusterVersion.isEmpty() && ServerVersion.parse(clusterVersion).compareTo(ServerVersion.CURRENT) > 0;
     }
@@ -319,13 +324,13 @@ final class BootstrapOrJoin {
     }
 
     private String need() {
-        if (!mayFound) return "a majority of them has to give this member's place to an empty disk";
+        if (!mayFound) return "a quorum must register this member's new disk";
         return peers.incarnations().isEmpty()
-                ? "a new cluster needs all of them once"
+                ? "bootstrapping needs all initial members"
                 : "a cluster without a leader is joined only when all members that accept connections have responded";
     }
 
-    /** Name and peer URLs of each member that has not been heard, in the order of names. */
+    /** Returns the name and peer URLs of each member that has not responded, sorted by name. */
     private List<String> missing() {
         var missing = founding.missing();
         return founder.all().stream()
@@ -335,18 +340,18 @@ final class BootstrapOrJoin {
                 .toList();
     }
 
-    /** The members it waits for, and why, as a text for the operator. Any thread. */
+    /** Describes for the operator which members are awaited, and why. Thread-safe. */
     String obstacle() {
         return obstacle.isEmpty() ? WAITING + need() + ": " + String.join(" ", missing()) : obstacle;
     }
 
-    // ---- questions
+    // ---- requests
 
     private void askAll() {
         cluster.others().forEach(this::askLater);
     }
 
-    /** Each member is asked on a thread of its own, so that a slow one holds up no other. */
+    /** Queries each peer on its own thread, so that a slow peer does not delay the others. */
     private void askLater(List<String> urls) {
         var peer = urls.getFirst();
         if (!asked.add(peer)) return;
@@ -358,7 +363,7 @@ final class BootstrapOrJoin {
         });
     }
 
-    /** Tries the member's URLs in turn, beginning with the one that worked last. Null if it responds at none. */
+    /** Tries the peer's URLs in turn, starting with the last one that worked. Returns null if none responds. */
     private @Nullable DescribeResponse ask(String peer, List<String> urls) {
         var connected = new AtomicBoolean();
         Runnable onConnected = () -> {

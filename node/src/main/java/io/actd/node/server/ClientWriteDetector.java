@@ -11,11 +11,14 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.raft.Entry;
 import java.nio.file.Path;
 
-/** Finds out whether clients have written to a new cluster. A member's own entries, such as its version, do not count. */
+/**
+ * Detects whether clients have written to a new cluster. Entries that a member proposes itself, such as its version, do
+ * not count.
+ */
 final class ClientWriteDetector {
     private ClientWriteDetector() {}
 
-    /** Whether a running member has applied a write. The next write may come at any time. */
+    /** Returns whether a running member has applied a client write. The result may be outdated immediately. */
     static boolean areIn(StateMachine state) {
         return state.store().revision() > 1
                 || !state.auth().userNames().isEmpty()
@@ -23,7 +26,10 @@ final class ClientWriteDetector {
                 || !state.leases().all().isEmpty();
     }
 
-    /** True unless the log of a stopped member is complete, and each entry is known to store nothing for a client. Blocking I/O. */
+    /**
+     * Returns true unless the WAL of a stopped member is complete and provably contains no client write. Does blocking
+     * I/O.
+     */
     static boolean mayBeIn(Disk disk, Path walDir) {
         try {
             return Wal.exists(disk, walDir) && mayBeIn(Wal.read(disk, walDir));

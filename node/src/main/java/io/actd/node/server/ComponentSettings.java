@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the configuration of the process for its parts. */
+/** Derives the configurations of the actor system, the member and the API from a {@link NodeConfig}. */
 final class ComponentSettings {
     /** The name of every member's actor system, which is part of its address. */
     static final String SYSTEM_NAME = "actd";
@@ -26,12 +26,11 @@ final class ComponentSettings {
     private ComponentSettings() {}
 
     /**
-     * Pekko's settings.
+     * Returns the Pekko configuration.
      *
      * @param peers from {@link PeerConfig}
-     * @param overrides of the program
-     * @param classes where Pekko looks for classes, too: with another loader the library would parse the settings of all jars
-     *     again
+     * @param overrides from the host process
+     * @param classes the class loader that Pekko uses; with a different one, every reference.conf would be parsed twice
      */
     static Config system(Config peers, Config overrides, ClassLoader classes) {
         return overrides
@@ -42,8 +41,8 @@ final class ComponentSettings {
     }
 
     /**
-     * The URLs at which other members probably reach this process, the best first. The actor system needs an address before the
-     * membership is loaded, and a restart may lack {@code --initial-advertise-peer-urls}.
+     * Returns the URLs at which peers probably reach this process, best first. The actor system needs an address before
+     * the membership is loaded, and a restart may lack {@code --initial-advertise-peer-urls}.
      */
     static List<String> arteryUrls(NodeConfig config) {
         var advertised = config.places().advertisedPeers().stream()

@@ -26,10 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data directory before anything in it is opened (spec OP-23, OP-32). */
+/** Creates, checks and reserves the data directory before any file in it is opened (spec OP-23, OP-32). */
 final class DataDir {
     private static final Logger log = LoggerFactory.getLogger(DataDir.class);
-    /** Ends the name under which the files of a replaced disk are kept, beside those in use. */
+    /** The suffix under which the files of a replaced disk are kept. */
     private static final String REPLACED = ".replaced";
 
     private static final List<String> KNOWN = List.of("member", "member" + REPLACED, "fixtures", "lost+found");
@@ -40,8 +40,9 @@ final class DataDir {
     private DataDir() {}
 
     /**
-     * Reserves an existing directory for one member of this process, until its lifetime is closed. File locks cannot do that: a
-     * second member that only opens and closes a file would release the process's lock on it (POSIX {@code fcntl}).
+     * Reserves an existing directory for one member of this process, until that member shuts down. File locks cannot do
+     * that: a second member that merely opens and closes a file would release the process's lock on it (POSIX
+     * {@code fcntl}).
      */
     static void claim(Path dataDir, ShutdownThread lifetime) throws StartupException {
         try {
@@ -56,7 +57,7 @@ final class DataDir {
         }
     }
 
-    /** Creates it with mode 0700 if missing; warns of wider permissions and unknown names. */
+    /** Creates the directory with mode 0700 if it is missing. Warns about wider permissions and unknown files. */
     static void prepare(Path dataDir) throws StartupException {
         try {
             if (Files.isDirectory(dataDir)) {
@@ -85,11 +86,11 @@ final class DataDir {
     private static void inspect(Path dataDir) throws StartupException, IOException {
         if (Files.isDirectory(dataDir.resolve("proxy"))) {
             throw new StartupException("data directory \"" + dataDir + "\" holds a \"proxy\" directory: "
-                    + "it belonged to a v2 proxy, which is gone");
+                    + "it belonged to a v2 proxy, which is no longer supported");
         }
         if (Files.isRegularFile(dataDir.resolve("member/snap/db"))) {
             throw new StartupException("data directory \"" + dataDir + "\" belongs to etcd: actdutl import \"" + dataDir
-                    + "\" --data-dir NEW makes one for actd");
+                    + "\" --data-dir NEW converts it for actd");
         }
         try (var names = Files.list(dataDir)) {
             for (var name : names.map(p -> p.getFileName().toString()).sorted().toList()) {
@@ -113,7 +114,8 @@ final class DataDir {
     }
 
     /**
-     * Keeps log and store for the operator under another name, and deletes files kept there before. Durable once the next log is.
+     * Renames the WAL and the store so that the operator can inspect them, replacing files set aside earlier. Durable
+     * once the new WAL is.
      */
     static void setAside(NodeConfig config) throws StartupException {
         var member = config.dataDir().resolve("member");
@@ -139,7 +141,9 @@ final class DataDir {
                 .log("set aside the files of a disk that was replaced; they may be deleted");
     }
 
-    /** Refuses flags that contradict a restore. Once the member has served clients, they are ignored as at any restart. */
+    /**
+     * Rejects flags that contradict a restore. Once the member has served clients, they are ignored as on any restart.
+     */
     static void checkRestored(Disk disk, NodeConfig config) throws StartupException {
         var restored = MarkerFile.RESTORED.read(disk, config.dataDir());
         try {
@@ -149,7 +153,7 @@ final class DataDir {
         }
     }
 
-    /** The member whose log is there, if there is a log; then this start is a restart (spec OP-32, OP-37). */
+    /** Returns the metadata of the WAL if one exists, in which case this is a restart (spec OP-32, OP-37). */
     static Optional<WalMetadata> owner(Disk disk, Path walDir) throws StartupException {
         try {
             return Wal.exists(disk, walDir) ? Optional.of(Wal.readMetadata(disk, walDir)) : Optional.empty();

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that this member has bootstrapped a cluster that exists already. The members of that cluster keep dialing this
- * member's URL. The watch asks each such sender to describe its cluster, and {@link DuplicateBootstrapDetector} judges the response.
- * Thread-safe.
+ * Detects that this member has bootstrapped a cluster that already exists. The members of that cluster keep dialing
+ * this member's URL. The monitor asks each of them to describe its cluster, and {@link DuplicateBootstrapDetector}
+ * evaluates the response. Thread-safe.
  */
 final class DuplicateBootstrapMonitor {
     private static final Logger log = LoggerFactory.getLogger(DuplicateBootstrapMonitor.class);
@@ -56,16 +56,16 @@ final class DuplicateBootstrapMonitor {
         return detected;
     }
 
-    /** Completes when the responses to all running requests have been judged, or have timed out. */
+    /** Completes when all in-flight requests have been evaluated or have timed out. */
     CompletableFuture<Void> idle() {
         return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    /** A member of another history, which has these peer URLs, has tried to connect. Does not block. */
+    /** Called when a member of another incarnation, with these peer URLs, tries to connect. Does not block. */
     void onOtherHistory(MemberApi member, List<String> peerUrls) {
         if (config.founding().forceNew() || detected.isDone() || !rule(member).isPossible()) return;
-        // Every initial member took part in the bootstrap. If one of them has another history now, its own disk is
-        // wrong.
+        // Every initial member took part in the bootstrap. If one of them now has another incarnation, the fault is
+        // with its disk.
         boolean known = member.state().members().all().stream()
                 .anyMatch(other -> !Collections.disjoint(other.getPeerURLsList(), peerUrls));
         requests.values().removeIf(CompletableFuture::isDone);
@@ -113,9 +113,10 @@ final class DuplicateBootstrapMonitor {
         log.atWarn()
                 .addKeyValue("cluster-id", MemberIds.hex(member.clusterId()))
                 .addKeyValue(
-                        "local-history",
+                        "local-incarnation",
                         MemberIds.hex(member.disk().incarnation().id()))
-                .addKeyValue("remote-history", MemberIds.hex(described.cluster().incarnationId()))
+                .addKeyValue(
+                        "remote-incarnation", MemberIds.hex(described.cluster().incarnationId()))
                 .addKeyValue("remote-peer-url", from)
                 .log(
                         "this member has bootstrapped a cluster that exists already; it stops serving clients. If a new cluster was"
@@ -141,10 +142,10 @@ final class DuplicateBootstrapMonitor {
     }
 
     /**
-     * The configuration with which a stopped member joins the existing cluster.
+     * Returns the configuration with which a stopped member joins the existing cluster.
      *
      * @param existing the content of its {@link MarkerFile#SUPERSEDED}
-     * @throws StartupException if clients have written to it: only the operator may give these writes up
+     * @throws StartupException if clients have written to this member: only the operator may discard those writes
      */
     static NodeConfig rejoining(NodeConfig config, Disk disk, MarkerFile.Members existing) throws StartupException {
         if (ClientWriteDetector.mayBeIn(disk, config.walDir())) {

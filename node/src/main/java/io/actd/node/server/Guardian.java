@@ -8,16 +8,16 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * The guardian of the actor system. It waits until the identity of this member is known, then becomes the {@link Member}. The
- * actor system starts before that, because a member that joins needs it to ask the others.
+ * The guardian actor. It waits until the identity of this member is known, then becomes the {@link Member}. The actor
+ * system starts earlier because a joining member needs it to query its peers.
  */
 final class Guardian {
-    /** Begin to run this member. */
+    /** Starts the member with this configuration. */
     record Begin(MemberConfig config) {}
 
     private Guardian() {}
 
-    /** Takes {@link Begin} once, before and afterwards {@link Member.Stop}. */
+    /** Accepts {@link Begin} once, and {@link Member.Stop} at any time. */
     static Behavior<Object> create(Function<MemberConfig, Behavior<Member.Command>> member) {
         return Behaviors.receive(Object.class)
                 .onMessage(Begin.class, begin -> member.apply(begin.config()).unsafeCast())

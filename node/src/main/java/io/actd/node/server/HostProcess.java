@@ -6,34 +6,34 @@ import io.actd.actors.peer.PeerNetwork;
 import io.actd.persistence.environment.Clock;
 import java.util.Optional;
 
-/** The program in which a member runs: {@code bin/actd}, or one that embeds the member. */
+/** The process that hosts a member: {@code bin/actd}, or an application that embeds it. */
 public interface HostProcess {
-    /** Settings of Pekko that win over the member's own. */
+    /** Returns Pekko settings that override the member's defaults. */
     default Config overrides() {
         return ConfigFactory.empty();
     }
 
     /**
-     * Called before the first client is let in.
+     * Called just before the client ports open.
      *
-     * @param stop ends the member in good order and returns then
+     * @param stop shuts the member down gracefully, and blocks until it has stopped
      */
     default void beforeServing(Runnable stop) {}
 
-    /** The member ends by itself, at most once; must not block. */
+    /** Called at most once, when the member fails or is removed. Must not block. */
     void ended(NodeExit exit, String reason);
 
-    /** The loader through which Pekko finds classes; empty for the loader of actd itself. */
+    /** Returns the class loader for Pekko; empty for the loader of actd itself. */
     default Optional<ClassLoader> classes() {
         return Optional.empty();
     }
 
-    /** The clock by which leases and requests end. */
+    /** Returns the clock that drives lease expiry and request timeouts. */
     default Clock clock() {
         return Clock.system();
     }
 
-    /** The network to the other members, which a program may wrap. */
+    /** Returns the peer network to use, which may wrap the given one. */
     default PeerNetwork network(PeerNetwork network) {
         return network;
     }

@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The open ports: first those for metrics and health, later those for clients. */
+/** Opens and closes a member's listeners: first those for metrics and health, later those for clients. */
 final class Listeners {
     private static final Logger log = LoggerFactory.getLogger(Listeners.class);
-    /** Time for clients to finish their calls. A watch never finishes, so waiting longer only delays the end. */
+    /** The grace period for in-flight calls. A watch never finishes, so a longer one would only delay shutdown. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
-    /** The limits of the metrics ports are those of a heap of this size. */
+    /** The metrics ports get the memory budgets of a heap of this size. */
     private static final long METRICS_HEAP_BYTES = 32 << 20;
 
     private final ActorSystem<?> system;
@@ -51,7 +51,7 @@ final class Listeners {
     private final Security security;
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
-    /** Null until there is a member to {@link #show}. */
+    /** Null until {@link #show} is called. */
     private volatile @Nullable HttpEndpoints pages;
 
     private volatile boolean clientsOpen;
@@ -65,15 +65,15 @@ final class Listeners {
     }
 
     /**
-     * Opens the ports for metrics and health, before the member is ready (spec OP-30).
+     * Opens the metrics and health ports, before the member is ready (spec OP-30).
      *
-     * @param obstacle what {@code /health} answers until there is a member to {@link #show}
+     * @param obstacle the reason that {@code /health} reports until {@link #show} is called
      */
     void openMetrics(Supplier<String> obstacle) throws StartupException {
         var handler = new MetricsHandler(system, () -> pages, obstacle);
         var api = ComponentSettings.api(config, security);
         var limits = new ClientLimits(api.maxConnectionsPerAddress(), metrics.api());
-        // Not the member's memory, so that an overloaded member still answers probes.
+        // Separate budgets, so that an overloaded member still responds to probes.
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(config.places().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
         for (var url : config.places().management()) {
@@ -110,7 +110,10 @@ final class Listeners {
         return new ApiServer(system, member, ComponentSettings.api(config, security), metrics.api(), this::isServing);
     }
 
-    /** Writes lines as etcd does, but only once the ports are open: a script that waits for these lines may connect at once. */
+    /**
+     * Opens the client ports. Logs etcd's lines only afterwards, so a script that waits for them can connect
+     * immediately.
+     */
     void openClients(ApiServer api) throws StartupException {
         var places = config.places();
         stops.add(() -> {
@@ -190,7 +193,7 @@ final class Listeners {
         }
     }
 
-    /** Completed when all are closed and every call has ended. */
+    /** Completes when all ports are closed and all calls have finished. */
     CompletionStage<Done> close() {
         closing = true;
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);

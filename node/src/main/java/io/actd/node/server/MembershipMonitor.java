@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the others, while this member knows no leader, whether it still has its place in the cluster. A member that was down or
- * cut off when it was removed or replaced learns it only this way, because the others no longer send to it (spec OP-58). The same
- * holds for a copy of a member that was started at other URLs.
+ * While this member has no leader, asks its peers whether it still belongs to the cluster. A member that was down or
+ * partitioned when it was removed or replaced cannot learn that otherwise, because its peers no longer send to it (spec
+ * OP-58). The same holds for a clone of a member that was started at different URLs.
  */
 final class MembershipMonitor {
     /** Called once, on any thread; must not block. */
     interface Listener {
         void onRemoved();
 
-        /** Another disk has this member's place, or another process runs with a copy of this one's. */
+        /** Another disk is registered for this member, or another process runs with a copy of its disk. */
         void onTaken(RuntimeException reason);
     }
 
@@ -59,9 +59,9 @@ final class MembershipMonitor {
     }
 
     /**
-     * Watches until the actor system ends.
+     * Polls until the actor system terminates.
      *
-     * @param member null while it can not be looked at
+     * @param member supplies null until the member has opened its store
      */
     static void start(
             ActorSystem<?> system,
@@ -86,7 +86,7 @@ final class MembershipMonitor {
         }
     }
 
-    /** Asks one member. An answer about another cluster, or from a member without a cluster, is ignored. */
+    /** Queries one peer. Ignores a response from another cluster, or from a member without a cluster. */
     private void ask(String url) {
         new ClusterDirectoryClient(network)
                 .ask(url, identity.self().getID(), TIMEOUT)
@@ -116,7 +116,7 @@ final class MembershipMonitor {
         if (!told.compareAndSet(false, true)) return;
         listener.onTaken(new IllegalStateException("this member runs at " + url + " already: " + config.dataDir()
                 + " is a copy of its data. To add a member, start it with an empty data directory; to move this one, stop it "
-                + "there first and type \"etcdctl member update\" with its new peer URLs"));
+                + "there first and run \"etcdctl member update\" with its new peer URLs"));
     }
 
     /** The peer URLs of the other members, from the flags and from the applied membership. */
@@ -131,7 +131,7 @@ final class MembershipMonitor {
         return Stream.concat(founders, applied).distinct();
     }
 
-    /** This member's peer URLs in the applied membership; until that has them, those of the flags. */
+    /** This member's peer URLs from the applied membership, or from the flags until it is listed there. */
     private List<String> ownUrls(@Nullable MemberApi running) {
         var own = running == null ? null : running.state().members().find(running.memberId());
         return (own == null ? identity.self() : own).getPeerURLsList();

@@ -12,15 +12,15 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves metrics and health and nothing else (spec operations.md §7.1, metrics URL). */
+/** Serves only the metrics and health endpoints (spec operations.md §7.1, metrics URL). */
 final class MetricsHandler implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private final ActorSystem<?> system;
     private final Supplier<@Nullable HttpEndpoints> pages;
     private final Supplier<String> obstacle;
 
     /**
-     * @param pages null until there is a member to show
-     * @param obstacle the reason that {@code /health} gives until then
+     * @param pages supplies null until the member has opened its store
+     * @param obstacle the reason that {@code /health} reports until then
      */
     MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> pages, Supplier<String> obstacle) {
         this.system = system;

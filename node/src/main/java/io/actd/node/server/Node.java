@@ -59,7 +59,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running member with its listeners: started in the order of spec OP-30, stopped in that of OP-62. */
+/**
+ * A running member with its actor system and listeners. Starts them in the order of spec OP-30, and stops them in that
+ * of OP-62.
+ */
 public final class Node {
     private static final Logger log = LoggerFactory.getLogger(Node.class);
     private static final Duration MEMBER_STOP = Duration.ofSeconds(60);
@@ -80,9 +83,7 @@ public final class Node {
     private final Listeners listeners;
     private final DuplicateBootstrapMonitor secondBootstrap;
     private final NodeRestarter restart;
-    /** The response to other members while the log is opened. */
     private volatile DescribeResponse starting = NotReady.INSTANCE;
-    /** Null if there is a log already, or nothing was begun yet. */
     private volatile @Nullable BootstrapOrJoin arrival;
 
     private volatile boolean stopping;
@@ -123,7 +124,6 @@ public final class Node {
         if (shutdown.getShutdownReason().isPresent()) throw new StartupException("the member stopped while starting");
     }
 
-    /** Raft does not need Artery, so the member also starts if Artery cannot. */
     private ActorSystem<Object> createSystem(PeerTls tls) {
         var guardian = Guardian.create(this::member);
         try {
@@ -183,17 +183,17 @@ public final class Node {
         }
     }
 
-    /** Null until it serves. */
+    /** Returns null until the member is ready. */
     private @Nullable MemberApi readyMember() {
         return ready.isCompletedExceptionally() ? null : ready.getNow(null);
     }
 
     /**
-     * Starts a member and returns when it serves clients. If its disk has lost data, the member begins anew in its cluster, once
-     * the cluster has given its place to an empty disk. If it learns later that it has bootstrapped a cluster that exists already,
-     * it restarts within this process.
+     * Starts a member and blocks until it serves clients. If its disk has lost data, the member rejoins its cluster
+     * with an empty disk. If it later learns that it has bootstrapped a cluster that already exists, it restarts within
+     * this process.
      *
-     * @throws StartupException if it can not be started; whatever was started is stopped again
+     * @throws StartupException if it cannot be started; whatever was started is stopped again
      */
     public static Node start(NodeConfig config, Failpoints failpoints, HostProcess program) throws StartupException {
         var existing = superseded(config);
@@ -217,8 +217,7 @@ public final class Node {
             }
             log.atWarn()
                     .addKeyValue("reason", e.getMessage())
-                    .log(
-                            "this member can not go on with its disk; asking the others to give its place to an empty one");
+                    .log("this member's disk has lost data; rejoining the cluster with an empty disk");
             return start(config, failpoints, program, true);
         }
     }
@@ -233,11 +232,11 @@ public final class Node {
         try {
             return !InitialCluster.of(discovered(config)).others().isEmpty();
         } catch (ConfigException | StartupException e) {
-            return false; // flags that were last checked at the first start
+            return false; // the bootstrap flags are validated only on the first start
         }
     }
 
-    /** Adds the founders that a discovery service knows, if the flags name such a service. Waits until all founders are there. */
+    /** Adds the initial members from the discovery service, if one is configured. Blocks until all have registered. */
     private static NodeConfig discovered(NodeConfig config) throws StartupException {
         var flags = config.founding().discovery();
         if (flags.isEmpty()) return config;
@@ -249,7 +248,9 @@ public final class Node {
         }
     }
 
-    /** @param anew begin as if the disk were empty, in the cluster that exists */
+    /**
+     * @param anew whether to rejoin the existing cluster as if the disk were empty
+     */
     private static Node start(NodeConfig given, Failpoints failpoints, HostProcess program, boolean anew)
             throws StartupException {
         var lifetime = new ShutdownThread();
@@ -272,7 +273,7 @@ public final class Node {
         var config = owner.isPresent() ? given : discovered(given);
         var security = Security.open(config);
         security.audit().ifPresent(audit -> lifetime.onClose(audit::close));
-        // A member that has a log ignores the flags about a new cluster (spec OP-32).
+        // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         var cluster = owner.isPresent() ? null : initialCluster(config);
         var node = new Node(config, security, failpoints, program, lifetime);
         try {
@@ -295,7 +296,8 @@ public final class Node {
     }
 
     /**
-     * Waits until nothing of it runs any more, so that its files and ports can be used again; gives up after {@link #ABANDON}.
+     * Terminates the actor system after a failed start, so that files and ports can be reused. Waits at most
+     * {@link #ABANDON}.
      */
     private void abandon() {
         stopping = true;
@@ -303,7 +305,7 @@ public final class Node {
         try {
             system.getWhenTerminated().toCompletableFuture().get(ABANDON.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
-            log.atWarn().setCause(e).log("a member that could not start does not end");
+            log.atWarn().setCause(e).log("actor system did not terminate after a failed start");
         }
     }
 
@@ -339,13 +341,11 @@ public final class Node {
         return arrived.identity();
     }
 
-    /** Why the member does not run yet. */
     private String obstacle() {
         var arriving = arrival;
         return arriving == null ? "the member is starting" : arriving.obstacle();
     }
 
-    /** Loading a large store takes long. A member that joins meanwhile must learn of this history all the same. */
     private void tellHistory(WalMetadata owner) {
         var disk = DiskIdentity.read(environment.disk(), config.walDir());
         if (disk != null) starting = new Starting(owner.clusterId(), disk.incarnation());
@@ -357,7 +357,7 @@ public final class Node {
     }
 
     private void run(MemberIdentity identity) throws StartupException {
-        // Before the member begins: its reason is known before the actor system, which ends with it, has ended.
+        // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
         ready.thenAccept(member -> member.whenExited().thenAccept(end -> onEnded(end, member.failure())));
         system.tell(new Guardian.Begin(ComponentSettings.member(config, identity)));
         QuorumMonitor.start(system, () -> opened.getNow(null));
@@ -383,9 +383,9 @@ public final class Node {
         try {
             clients = listeners.prepareClients(early);
         } finally {
-            await(ready); // if the member has failed meanwhile, the operator needs that reason
+            await(ready); // if the member has failed meanwhile, report that failure instead
         }
-        await(secondBootstrap.idle()); // better to learn it before the first client writes
+        await(secondBootstrap.idle()); // detect a duplicate bootstrap before the first client writes
         if (secondBootstrap.detected().isDone()) throw superseded;
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.founding().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
@@ -428,7 +428,7 @@ public final class Node {
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", this::stopMember);
     }
 
-    /** Returns when everything is durable and closed; safe to call more than once. */
+    /** Shuts down gracefully, and blocks until everything is flushed and closed. Idempotent. */
     public void stop() {
         restart.cancel();
         shutDown();
@@ -467,7 +467,7 @@ public final class Node {
 
     private void onEnded(ExitReason end, @Nullable Throwable failure) {
         switch (end) {
-            case STOPPED -> {} // asked for, or the actor system ends, which says so itself
+            case STOPPED -> {} // requested, or reported by onTerminated
             case REMOVED -> end(NodeExit.REMOVED, REMOVED);
             case FAILED ->
                 end(NodeExit.FAILED, failure == null ? "the member failed" : StartupException.reason(failure));
@@ -476,10 +476,10 @@ public final class Node {
 
     private void onTerminated() {
         if (ready.completeExceptionally(new StartupException("the member stopped while starting"))) return;
-        if (!ready.isCompletedExceptionally()) end(NodeExit.FAILED, "the actor system has ended");
+        if (!ready.isCompletedExceptionally()) end(NodeExit.FAILED, "the actor system has terminated");
     }
 
-    /** Ends the member after a failure or removal, unless it is ending already. */
+    /** Terminates the node after a failure or removal, unless it is already stopping. */
     private void end(NodeExit exit, String reason) {
         if (stopping) return;
         stopping = true;
@@ -487,24 +487,26 @@ public final class Node {
         system.terminate();
     }
 
-    /** Completed when the member has stopped for whatever reason, and its ports and files are free. Callbacks may block. */
+    /**
+     * Completes when the member has stopped, for any reason, and has released its ports and files. Callbacks may block.
+     */
     public CompletionStage<Void> terminated() {
         return lifetime.closed().thenCompose(closed -> restart.successor()).thenCompose(next -> next.map(
                         Node::terminated)
                 .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    /** The URLs at which clients reach this member, such as {@code http://HOST:PORT} or {@code unix://PATH}. */
+    /** Returns the bound client URLs, such as {@code http://HOST:PORT} or {@code unix://PATH}. */
     public List<String> clientUrls() {
         return current().listeners.clientUrls();
     }
 
-    /** The running member. */
+    /** Returns the API of the running member. */
     public MemberApi member() {
         return current().ready.join();
     }
 
-    /** Whether it leads, as far as it knows. */
+    /** Returns whether this member believes it is the leader. */
     public boolean isLeader() {
         var node = current();
         var member = node.readyMember();

@@ -1,10 +1,10 @@
 package io.actd.node.server;
 
-/** Why a member ends by itself, and the exit status of its process. The next start goes on from its log. */
+/** Why a member stops without being asked to, and the resulting exit status. */
 public enum NodeExit {
-    /** The cluster removed this member: nothing to start again (spec OP-58). */
+    /** The member was removed from the cluster and must not be restarted (spec OP-58). */
     REMOVED(0),
-    /** A part that the member needs has failed: the supervisor of the process must start it again. */
+    /** An essential component failed. The process supervisor should restart the member, which recovers from its WAL. */
     FAILED(1);
 
     private final int status;

@@ -17,13 +17,13 @@ final class NodeRestarter {
     }
 
     /**
-     * Runs {@code stopAndStart} on a new thread, unless the restart was cancelled. If it fails, the program is told that the member
-     * has ended.
+     * Runs {@code stopAndStart} on a new thread, unless the restart was cancelled. A failure is reported to the host
+     * process.
      */
     synchronized void begin(Callable<Node> stopAndStart) {
         if (cancelled) return;
         successor = new CompletableFuture<>();
-        // No daemon: for a moment this is the member's only thread.
+        // Not a daemon: for a moment this is the member's only thread.
         thread = Thread.ofPlatform().name("actd-restart").daemon(false).start(() -> {
             Node started = null;
             try {

@@ -5,19 +5,22 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs checks at intervals as long as a member runs. */
+/** Runs periodic checks on the actor system's scheduler. */
 final class PeriodicChecks {
     private static final Logger log = LoggerFactory.getLogger(PeriodicChecks.class);
 
     private PeriodicChecks() {}
 
-    /** Repeats a check until the actor system ends, even if it throws: Pekko's scheduler alone would then stop repeating it. */
+    /**
+     * Repeats a check until the actor system terminates. Catches exceptions, which would make Pekko cancel the
+     * schedule.
+     */
     static void every(ActorSystem<?> system, Duration period, Runnable look) {
         Runnable guarded = () -> {
             try {
                 look.run();
             } catch (RuntimeException e) {
-                log.warn("a look at the member failed; the next one may not", e);
+                log.warn("periodic check failed", e);
             }
         };
         system.scheduler().scheduleWithFixedDelay(period, period, guarded, system.executionContext());

@@ -7,11 +7,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 
-/** Finds out whether listeners can be opened, before data is touched for nothing. */
+/** Checks that ports can be bound, so that a start fails before it touches the data directory. */
 final class PortCheck {
     private PortCheck() {}
 
-    /** @throws StartupException naming the first address that can not be bound */
+    /**
+     * @throws StartupException naming the first address that cannot be bound
+     */
     static void check(List<Url> urls) throws StartupException {
         for (var url : urls) {
             if (url.unix() || url.portNumber() == 0) continue;

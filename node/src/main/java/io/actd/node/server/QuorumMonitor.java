@@ -9,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs which members are missing while there are too few to elect a leader, and what the operator can do if they do not come
- * back.
- */
+/** While no quorum is reachable, logs which members are missing and what the operator can do about it. */
 final class QuorumMonitor {
     private static final Logger log = LoggerFactory.getLogger(QuorumMonitor.class);
     private static final Duration PERIOD = Duration.ofSeconds(10);
@@ -20,9 +17,9 @@ final class QuorumMonitor {
     private QuorumMonitor() {}
 
     /**
-     * Watches until the actor system ends.
+     * Polls until the actor system terminates.
      *
-     * @param member null while it can not be looked at
+     * @param member supplies null until the member has opened its store
      */
     static void start(ActorSystem<?> system, Supplier<@Nullable MemberApi> member) {
         PeriodicChecks.every(system, PERIOD, () -> look(member.get()));
@@ -34,9 +31,8 @@ final class QuorumMonitor {
         if (missing.isEmpty()) return;
         log.atWarn()
                 .addKeyValue("waiting-for", missing)
-                .log(
-                        "no majority of the members can be reached, so nobody can lead; check the network, the peer URLs and "
-                                + "their certificates. Only if most disks are lost for good, start one member with "
-                                + "--force-new-cluster, or restore a backup");
+                .log("cannot reach a quorum, so no leader can be elected; check the network, the peer URLs and "
+                        + "their certificates. Only if most disks are permanently lost, start one member with "
+                        + "--force-new-cluster, or restore a backup");
     }
 }

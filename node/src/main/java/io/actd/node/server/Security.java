@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS, logins and the audit log of a running member.
+ * The TLS contexts, authentication and audit log of a running member.
  *
  * @param clients for {@code https} client and metrics URLs; empty if there are none
  * @param peers for {@code https} peer URLs; empty if there are none
  * @param logins how clients authenticate
- * @param audit empty if no calls are recorded
+ * @param audit empty if auditing is disabled
  */
 record Security(
         Optional<TlsContext> clients, Optional<TlsContext> peers, AuthConfig logins, Optional<AuditFile> audit) {
     private static final Logger log = LoggerFactory.getLogger(Security.class);
 
-    /** Reads all files, or makes self-signed ones below the data directory, which must be there (spec OP-116). */
+    /** Loads all files, or generates self-signed certificates in the data directory, which must exist (spec OP-116). */
     static Security open(NodeConfig config) throws StartupException {
         var places = config.places();
         var clientUrls = Stream.of(places.clients(), places.http(), places.metrics())
@@ -103,8 +103,9 @@ record Security(
     }
 
     /**
-     * The hosts of the members, from the flags and, once it is known, from the membership. Empty, which admits any host, if this
-     * member has bootstrapped its cluster and neither names another member: it may have lost its disk, and only the hosts that it has forgotten can tell it so.
+     * Returns the hosts of all members, from the flags and, once loaded, the membership. Returns an empty set, which
+     * admits any host, if this member bootstrapped its cluster and neither source names another member: it may have
+     * lost its disk, and only peers that it no longer knows can report that.
      *
      * @param member null before the store is open
      */
@@ -124,7 +125,7 @@ record Security(
                 try {
                     hosts.add(Url.parse(url).host());
                 } catch (BadValueException e) {
-                    log.atWarn().addKeyValue("url", url).log("the membership has a peer URL that can not be read");
+                    log.atWarn().addKeyValue("url", url).log("ignoring malformed peer URL in membership");
                 }
             }
         }

@@ -17,7 +17,7 @@ final class ShutdownThread {
     private final Queue<Runnable> cleanups = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
-    /** Apart from {@link #released}, so that {@link #close} does not wait for an application's callbacks. */
+    /** Separate from {@link #released}, so that {@link #close} does not wait for an application's callbacks. */
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     ShutdownThread() {
@@ -42,13 +42,13 @@ final class ShutdownThread {
         cleanups.add(cleanup);
     }
 
-    /** Starts the actions; safe to call more than once. The result is completed when all have run. */
+    /** Starts the actions, and returns a future that completes when all have run. Idempotent. */
     CompletableFuture<Void> close() {
         closing.complete(null);
         return released;
     }
 
-    /** Completed when all actions have run. Callbacks may block. */
+    /** Completes when all actions have run. Callbacks may block. */
     CompletionStage<Void> closed() {
         return closed.minimalCompletionStage();
     }

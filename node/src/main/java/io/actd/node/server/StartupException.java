@@ -3,19 +3,24 @@ package io.actd.node.server;
 import io.actd.raft.LogRollbackException;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration is fine, yet the member can not start: a port, the disk, the log. Exit status 1. */
+/**
+ * Thrown if a member with a valid configuration cannot start, e.g. because of a port, the disk or the WAL. Exit status
+ * 1.
+ */
 public final class StartupException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** Creates an exception whose message is shown to the operator as it is. */
     public StartupException(String message) {
         super(message);
     }
 
+    /** Creates an exception whose message is shown to the operator without the cause. */
     public StartupException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 
-    /** Whether the member can not start because its disk has lost data. */
+    /** Returns whether the member cannot start because its disk has lost data. */
     boolean isForMemoryLost() {
         for (Throwable cause = this; cause != null; cause = cause.getCause())
             if (cause instanceof LogRollbackException) return true;
@@ -26,7 +31,7 @@ public final class StartupException extends Exception {
         return new StartupException(reason(failure), failure);
     }
 
-    /** The message of the failure, followed by each cause that says something new. */
+    /** Returns the failure's message, followed by the message of each cause that it does not already contain. */
     static String reason(Throwable failure) {
         var text = new StringBuilder(String.valueOf(failure.getMessage()));
         for (var cause = failure.getCause(); cause != null; cause = cause.getCause()) {

@@ -1,4 +1,7 @@
-/** Starting and stopping: ports, data directory, actor system, member, servers; signals on the way out (spec OP-30, OP-62). */
+/**
+ * Starts and stops a member: data directory, actor system, bootstrap and listeners (spec OP-30, OP-62). The entry point
+ * is {@link io.actd.node.server.Node}.
+ */
 @NullMarked
 package io.actd.node.server;
 

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The names that a certificate is for.
+ * The subject alternative names of a certificate.
  *
- * @param dns subject alternative names, in lower case; may begin with {@code *.}
- * @param addresses IP addresses in their canonical form
+ * @param dns DNS names in lower case; may begin with {@code *.}
+ * @param addresses IP addresses in canonical form
  */
 record CertificateNames(List<String> dns, List<String> addresses) {
     private static final int DNS = 2;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides which certificates are accepted: checks the authority, then revocation, then the allowed names. */
+/** A trust manager that checks the CA, then revocation, then the allowed names. */
 final class CertificateVerifier extends X509ExtendedTrustManager {
     private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
     private static final long WARN_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -42,7 +42,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
                 return new CertificateVerifier(authorities, settings, revoked);
             }
         }
-        throw new GeneralSecurityException("this Java has no X.509 trust manager");
+        throw new GeneralSecurityException("the JVM has no X.509 trust manager");
     }
 
     private static KeyStore store(List<X509Certificate> certificates) throws GeneralSecurityException {
@@ -54,7 +54,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
             }
             return store;
         } catch (java.io.IOException e) {
-            throw new GeneralSecurityException("an empty key store can not be made", e);
+            throw new GeneralSecurityException("cannot create an empty key store", e);
         }
     }
 
@@ -105,7 +105,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         }
     }
 
-    /** At most once a second: a stranger must not fill the log. */
+    /** Logs at most once a second, so that an attacker cannot flood the log. */
     private void warn(X509Certificate[] chain, CertificateException refusal) {
         long now = System.nanoTime();
         long before = warnedNanos.get();
@@ -114,7 +114,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
                 .addKeyValue("subject", chain[0].getSubjectX500Principal())
                 .addKeyValue("serial", chain[0].getSerialNumber().toString(16))
                 .addKeyValue("error", refusal.getMessage())
-                .log("rejected connection: the certificate of the other side is not accepted");
+                .log("rejected connection: remote certificate is not accepted");
     }
 
     @Override
@@ -122,25 +122,25 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         return authorities.getAcceptedIssuers();
     }
 
-    // Pekko speaks TLS through engines only.
+    // Netty and Pekko use only the SSLEngine overloads.
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType, Socket socket) throws CertificateException {
-        throw new CertificateException("no sockets here");
+        throw new CertificateException("SSLSocket is not supported");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyType, Socket socket) throws CertificateException {
-        throw new CertificateException("no sockets here");
+        throw new CertificateException("SSLSocket is not supported");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType) throws CertificateException {
-        throw new CertificateException("no connection to check");
+        throw new CertificateException("an SSLEngine is required");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyType) throws CertificateException {
-        throw new CertificateException("no connection to check");
+        throw new CertificateException("an SSLEngine is required");
     }
 }

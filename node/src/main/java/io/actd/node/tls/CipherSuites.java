@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 
-/** The names of cipher suites that etcd takes (spec OP-117), as Java names them. */
+/** Maps the cipher suite names that etcd accepts (spec OP-117) to Java's. */
 public final class CipherSuites {
     private static final Map<String, String> OLD_NAMES = Map.of(
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
@@ -19,11 +19,11 @@ public final class CipherSuites {
         try {
             return Set.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("the JVM does not support TLS", e);
         }
     }
 
-    /** Empty if there is no such suite here. */
+    /** Returns the Java name of the suite; empty if this JVM does not support it. */
     public static Optional<String> find(String name) {
         return Optional.of(OLD_NAMES.getOrDefault(name, name)).filter(SUPPORTED::contains);
     }

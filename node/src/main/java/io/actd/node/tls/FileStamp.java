@@ -7,7 +7,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shows whether files have changed, without reading them. Follows links, as mounted Kubernetes secrets are. */
+/** Detects changes to files without reading them. Follows symbolic links, which mounted Kubernetes secrets use. */
 record FileStamp(List<String> files) {
     static FileStamp of(List<Path> paths) {
         var stamps = new ArrayList<String>();

@@ -11,14 +11,14 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
 /**
- * A private key and the certificate that belongs to it.
+ * A private key and its certificate.
  *
- * @param chain the certificate first, then those of the authorities above it as far as they are known
+ * @param chain the leaf certificate first, then any CA certificates
  */
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     private static final char[] NO_PASSWORD = {};
 
-    /** Reads both, and checks that they belong together and are valid now. */
+    /** Reads both files, and checks that the key matches the certificate and that the certificate has not expired. */
     static KeyMaterial read(TlsSettings.KeyFiles files) throws TlsException {
         var chain = PemFiles.certificates(files.certificate());
         var key = PemFiles.privateKey(files.key());
@@ -40,7 +40,9 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                 switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
                     case "EC" -> "SHA256withECDSA";
-                    default -> publicKey.getAlgorithm(); // Ed25519 and Ed448 are both
+                    default ->
+                        publicKey
+                                .getAlgorithm(); // Ed25519 and Ed448 name both the key type and the signature algorithm
                 };
         try {
             var sample = new byte[] {1};
@@ -65,7 +67,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
             factory.init(store, NO_PASSWORD);
             return factory.getKeyManagers();
         } catch (java.io.IOException e) {
-            throw new GeneralSecurityException("an empty key store can not be made", e);
+            throw new GeneralSecurityException("cannot create an empty key store", e);
         }
     }
 }

@@ -31,8 +31,10 @@ public final class PeerTls implements TlsProvider {
     private @Nullable TlsContext context;
 
     /**
-     * @param opener called at the first use; a member that listens on http needs TLS only if a peer has an https URL
-     * @param memberHosts of all members as far as this one knows; empty: every trusted certificate is accepted
+     * Creates a provider that loads its certificates lazily.
+     *
+     * @param opener called on first use; a member that listens on http needs TLS only if a peer has an https URL
+     * @param memberHosts the hosts of all known members; if empty, every trusted certificate is accepted
      */
     public PeerTls(Callable<TlsContext> opener, Supplier<Collection<String>> memberHosts) {
         this.opener = opener;
@@ -96,7 +98,7 @@ public final class PeerTls implements TlsProvider {
         var names = CertificateNames.of(certificate);
         var hosts = memberHosts.get();
         var address = source.getAddress();
-        // The checks that need no name server come first.
+        // The checks that need no DNS lookup come first.
         if (names.isEmpty()
                 || hosts.isEmpty()
                 || covers(names, address)

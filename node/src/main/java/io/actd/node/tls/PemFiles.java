@@ -26,11 +26,11 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
-/** Reads what {@code openssl}, cert-manager and {@code cfssl} write. */
+/** Reads certificates, keys and CRLs as {@code openssl}, cert-manager and {@code cfssl} write them. */
 final class PemFiles {
     private PemFiles() {}
 
-    /** All certificates of a file, at least one, in their order there. */
+    /** Returns the certificates in file order; at least one. */
     static List<X509Certificate> certificates(Path file) throws TlsException {
         var certificates = new ArrayList<X509Certificate>();
         for (var object : objects(file)) {
@@ -45,7 +45,7 @@ final class PemFiles {
             var encoded = new ByteArrayInputStream(holder.getEncoded());
             return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(encoded);
         } catch (CertificateException | IOException e) {
-            throw new TlsException(file + ": damaged certificate: " + e.getMessage(), e);
+            throw new TlsException(file + ": malformed certificate: " + e.getMessage(), e);
         }
     }
 
@@ -67,7 +67,7 @@ final class PemFiles {
                 }
             }
         } catch (IOException e) {
-            throw new TlsException(file + ": damaged private key: " + e.getMessage(), e);
+            throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);
         }
         throw new TlsException(file + ": holds no private key in PEM format");
     }
@@ -81,7 +81,7 @@ final class PemFiles {
                     return certificate(file, holder).getPublicKey();
             }
         } catch (IOException e) {
-            throw new TlsException(file + ": damaged public key: " + e.getMessage(), e);
+            throw new TlsException(file + ": malformed public key: " + e.getMessage(), e);
         }
         throw new TlsException(file + ": holds no public key in PEM format");
     }
@@ -90,12 +90,12 @@ final class PemFiles {
         return new TlsException(file + ": the private key is encrypted; a key without a password is needed");
     }
 
-    /** A list of revoked certificates in DER format (spec OP-115). */
+    /** Reads a certificate revocation list in DER format (spec OP-115). */
     static X509CRL revocations(Path file) throws TlsException {
         try {
             return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(read(file)));
         } catch (CertificateException | CRLException e) {
-            throw new TlsException(file + ": no list of revoked certificates in DER format: " + e.getMessage(), e);
+            throw new TlsException(file + ": not a CRL in DER format: " + e.getMessage(), e);
         }
     }
 
@@ -104,7 +104,7 @@ final class PemFiles {
         try (var parser = new PEMParser(new StringReader(new String(read(file), StandardCharsets.US_ASCII)))) {
             for (var object = parser.readObject(); object != null; object = parser.readObject()) objects.add(object);
         } catch (IOException e) {
-            throw new TlsException(file + ": damaged PEM file: " + e.getMessage(), e);
+            throw new TlsException(file + ": malformed PEM file: " + e.getMessage(), e);
         }
         return objects;
     }

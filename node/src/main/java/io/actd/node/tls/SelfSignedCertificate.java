@@ -33,15 +33,19 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** The certificate of {@code --auto-tls} and {@code --peer-auto-tls} (spec OP-116): made once, then kept. */
+/**
+ * Generates the certificate for {@code --auto-tls} and {@code --peer-auto-tls} (spec OP-116), and reuses it on later
+ * starts.
+ */
 public final class SelfSignedCertificate {
     private SelfSignedCertificate() {}
 
     /**
-     * The files in that directory; makes them if they are not there or have expired.
+     * Returns the certificate and key files in the directory, generating them if they are missing or expired.
      *
-     * @param hosts names and IP addresses the certificate is for
-     * @param years it is valid
+     * @param hosts the DNS names and IP addresses of the certificate
+     * @param years its validity period
+     * @throws TlsException if the files cannot be read or written
      */
     public static TlsSettings.KeyFiles in(Path directory, Collection<String> hosts, int years) throws TlsException {
         var files = new TlsSettings.KeyFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
@@ -52,12 +56,13 @@ public final class SelfSignedCertificate {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             var keys = generator.generateKeyPair();
-            // The certificate is written last, so a start that was cut short leaves no pair.
+            // The certificate is written last, so an interrupted first start leaves no certificate without its key.
             write(files.key(), new JcaPKCS8Generator(keys.getPrivate(), null));
             write(files.certificate(), certificate(keys, hosts, years));
             return files;
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new TlsException("no self-signed certificate can be made in " + directory + ": " + e.getMessage(), e);
+            throw new TlsException(
+                    "cannot create a self-signed certificate in " + directory + ": " + e.getMessage(), e);
         }
     }
 

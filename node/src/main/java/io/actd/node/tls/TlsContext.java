@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the {@link SSLEngine} of each new connection. A renewed certificate, key or revocation list counts from the next
- * connection on (spec OP-111); as long as a new file is of no use, the old one stays in force and a warning repeats. Authorities
- * are read once.
+ * Creates the {@link SSLEngine} for each new connection. A changed certificate, key or CRL is reloaded for the next
+ * connection (spec OP-111). While a new file is invalid, the old one stays in use and a warning is repeated. CA
+ * certificates are read only once.
  *
  * <p>Thread-safe.
  */
@@ -43,9 +43,10 @@ public final class TlsContext {
     private static final long WARN_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
 
     /**
-     * What is in force. There is a context for each role: a member may show servers another certificate than its clients.
+     * The material in use. Server and client roles have separate contexts, because they may present different
+     * certificates.
      *
-     * @param outgoing null if servers see the same certificate as clients
+     * @param outgoing null if both roles present the same certificate
      */
     private record Loaded(
             FileStamp stamp,
@@ -55,7 +56,7 @@ public final class TlsContext {
             SSLContext serving,
             Supplier<SslContext> clientPorts,
             SSLContext calling) {
-        /** The same, to be replaced when the files are looked at next. */
+        /** Returns a copy with an outdated stamp, so that the files are reloaded later. */
         Loaded triedAgain(FileStamp old) {
             return new Loaded(old, own, outgoing, revoked, serving, clientPorts, calling);
         }
@@ -88,7 +89,11 @@ public final class TlsContext {
                 load(FileStamp.of(watched), keys(settings.certificate()), keys(settings.outgoing()), revocations());
     }
 
-    /** @throws TlsException if a file is missing, damaged, expired, or does not fit the others */
+    /**
+     * Loads the files that the settings name.
+     *
+     * @throws TlsException if a file is missing, malformed or expired, or a key does not match its certificate
+     */
     public static TlsContext open(TlsSettings settings) throws TlsException {
         return new TlsContext(settings);
     }
@@ -118,7 +123,7 @@ public final class TlsContext {
                     Suppliers.memoize(() -> nettyContext(own, trust[0], serving)),
                     calling);
         } catch (GeneralSecurityException e) {
-            throw new TlsException("TLS can not be set up: " + e.getMessage(), e);
+            throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
 
@@ -153,7 +158,10 @@ public final class TlsContext {
                 false);
     }
 
-    /** Netty's BoringSSL needs a fraction of the JDK's processor time for a handshake, but supports fewer keys and cipher suites. */
+    /**
+     * Netty's BoringSSL needs a fraction of the JDK's CPU time for a handshake, but supports fewer keys and cipher
+     * suites.
+     */
     private boolean isSupportedByOpenSsl(KeyMaterial keys) {
         return OpenSsl.isAvailable()
                 && settings.protocol().cipherSuites().stream().allMatch(OpenSsl::isCipherSuiteAvailable)
@@ -172,7 +180,7 @@ public final class TlsContext {
     }
 
     /**
-     * The context in force now. A new context forgets the sessions of the old one, so no session outlives its revoked
+     * Reloads changed files. A new context has no cached sessions, so no session outlives the revocation of its
      * certificate.
      */
     private Loaded current() {
@@ -185,7 +193,7 @@ public final class TlsContext {
         long now = System.nanoTime();
         boolean triedBefore = Objects.equals(stamp, refused);
         if (triedBefore && now - warnedNanos < WARN_AGAIN_NANOS) return loaded;
-        // Each file counts by itself: a damaged certificate must not keep a revocation from counting.
+        // Files are reloaded independently: a malformed certificate must not block a revocation.
         var useless = new ArrayList<String>();
         var before = loaded;
         try {
@@ -200,13 +208,13 @@ public final class TlsContext {
         }
         if (useless.isEmpty()) {
             refused = null;
-            log.atInfo().addKeyValue("files", watched).log("uses renewed TLS files from now on");
+            log.atInfo().addKeyValue("files", watched).log("reloaded TLS files");
         } else {
             refused = stamp;
             warnedNanos = now;
             log.atWarn()
                     .addKeyValue("error", String.join("; ", useless))
-                    .log("renewed TLS files are of no use; the old ones stay in force");
+                    .log("failed to reload TLS files; keeping the previous ones");
         }
         return loaded;
     }
@@ -254,7 +262,7 @@ public final class TlsContext {
         var parameters = engine.getSSLParameters();
         parameters.setProtocols(protocol.versions().toArray(String[]::new));
         if (!protocol.cipherSuites().isEmpty()) {
-            // The cipher suites of TLS 1.3 can not be chosen (spec OP-117).
+            // The cipher suites of TLS 1.3 are not configurable (spec OP-117).
             var fixed = Stream.of(parameters.getCipherSuites()).filter(CipherSuites::isOfTls13);
             parameters.setCipherSuites(
                     Stream.concat(fixed, protocol.cipherSuites().stream()).toArray(String[]::new));
@@ -267,7 +275,7 @@ public final class TlsContext {
         return !settings.selfSigned();
     }
 
-    /** Spec OP-110: an authority alone demands them, too. */
+    /** Returns whether clients must present a certificate. A trusted CA file implies that (spec OP-110). */
     public boolean demandsCertificates() {
         return settings.authenticate() || settings.trustedCa().isPresent();
     }

@@ -1,6 +1,6 @@
 package io.actd.node.tls;
 
-/** A certificate, key, authority or revocation list is of no use; the message names the file and what is wrong with it. */
+/** Thrown if a certificate, key, CA file or CRL is unusable. The message names the file and the problem. */
 public final class TlsException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -5,16 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The TLS settings for one kind of connection: those of clients or those of peers.
+ * The TLS settings of either client or peer connections.
  *
- * @param certificate certificate and key of this member; empty: none, or a self-signed one
- * @param outgoing certificate shown to servers that this member calls; empty: the same
- * @param trustedCa certificates of the authorities that the other side's certificate must come from; empty: the system's
- * @param authenticate demand a certificate from the side that connects (spec OP-110)
- * @param crl revoked certificates, DER (spec OP-115)
- * @param allowedCommonNames empty: all (spec OP-114)
- * @param allowedHostnames empty: all (spec OP-114)
- * @param selfSigned make a certificate if there is none, and accept that of a server without a check (spec OP-116)
+ * @param certificate this member's certificate and key; empty for none or a self-signed one
+ * @param outgoing the certificate for outgoing connections; if empty, {@code certificate}
+ * @param selfSigned whether to generate a certificate, and skip verification of servers (spec OP-116)
  */
 public record TlsSettings(
         Optional<KeyFiles> certificate,
@@ -30,12 +25,14 @@ public record TlsSettings(
     public record KeyFiles(Path certificate, Path key) {}
 
     /**
-     * @param versions as Java names them, e.g. {@code TLSv1.3}
-     * @param cipherSuites of TLS 1.2, as Java names them; empty: Java's choice
+     * The enabled protocol versions and cipher suites.
+     *
+     * @param versions Java names, e.g. {@code TLSv1.3}
+     * @param cipherSuites Java names of TLS 1.2 suites; empty for the defaults
      */
     public record Protocol(List<String> versions, List<String> cipherSuites) {}
 
-    /** The same with this certificate. */
+    /** Returns a copy with this certificate. */
     public TlsSettings with(KeyFiles own) {
         return new TlsSettings(
                 Optional.of(own),

@@ -21,15 +21,15 @@ import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the keys of signed tokens (spec OP-118). */
+/** Reads the keys that sign and verify JWTs (spec OP-118). */
 public final class TokenKeys {
     private TokenKeys() {}
 
     /**
-     * One of the files is enough; only a private key signs new tokens.
+     * Creates a token provider from one or both key files. Without a private key it can only verify tokens.
      *
-     * @param method as JWT names it, e.g. {@code RS256}
-     * @throws TlsException if a file is missing or damaged, or its key is of no use for the method
+     * @param method the JWT algorithm, e.g. {@code RS256}
+     * @throws TlsException if a file is missing or malformed, or its key does not suit the algorithm
      */
     public static JwtTokenProvider read(
             String method, Optional<Path> publicFile, Optional<Path> privateFile, Duration life) throws TlsException {
@@ -49,11 +49,15 @@ public final class TokenKeys {
         try {
             return new JwtTokenProvider(method, signing, checking, life);
         } catch (IllegalArgumentException e) {
-            throw new TlsException("--auth-token: " + file + " is of no use for " + method + ": " + e.getMessage(), e);
+            throw new TlsException(
+                    "--auth-token: " + file + " cannot be used with " + method + ": " + e.getMessage(), e);
         }
     }
 
-    /** Pads a short secret with zeros to the length that the library demands. HMAC does the same, so signatures do not change. */
+    /**
+     * Pads a short secret with zeros to the length that the library requires. HMAC does the same, so signatures do not
+     * change.
+     */
     private static Key secret(byte[] content, int leastBytes) {
         return new SecretKeySpec(
                 Arrays.copyOf(content, Math.max(content.length, leastBytes)), "HmacSHA" + leastBytes * 8);
@@ -67,9 +71,9 @@ public final class TokenKeys {
                         .getPublicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(half));
             }
         } catch (IOException e) {
-            throw new TlsException(file + ": damaged private key: " + e.getMessage(), e);
+            throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);
         }
-        throw new TlsException(file + ": no kind of key that tokens are signed with");
+        throw new TlsException(file + ": unsupported key type for signing tokens");
     }
 
     private static @Nullable AsymmetricKeyParameter publicHalf(AsymmetricKeyParameter own) {

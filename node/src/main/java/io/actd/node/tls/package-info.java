@@ -1,6 +1,6 @@
 /**
- * TLS of clients and peers: PEM files in, {@link javax.net.ssl.SSLEngine}s out. {@link io.actd.node.tls.TlsContext} is the
- * door; it notices renewed files by itself.
+ * TLS for clients and peers. The entry point, {@link io.actd.node.tls.TlsContext}, turns PEM files into
+ * {@link javax.net.ssl.SSLEngine}s and reloads the files when they change.
  */
 @NullMarked
 package io.actd.node.tls;

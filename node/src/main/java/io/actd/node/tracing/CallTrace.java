@@ -8,9 +8,9 @@ import io.opentelemetry.context.Context;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The span of one call. If a command went through the log for it, the span has one child for each stage, in this order:
- * {@code proposed}, {@code in the log}, {@code committed}, {@code applied}, {@code answered}. A stage ends when that has happened on
- * this member; of a majority without this member a command may be committed before it is in the log here.
+ * The span of one call. If the call proposed a command, the span has one child per stage, in this order:
+ * {@code proposed}, {@code in the log}, {@code committed}, {@code applied}, {@code answered}. A stage ends when its
+ * event happens on this member. A quorum that excludes this member may commit a command before it is persisted here.
  */
 final class CallTrace implements Trace {
     private final Tracing tracing;
@@ -21,7 +21,7 @@ final class CallTrace implements Trace {
     private long proposedNanos;
     private long persistedNanos;
     private long committedNanos;
-    /** Written last, read first. */
+    /** Written last and read first, so it publishes the other timestamps. */
     private volatile long appliedNanos;
 
     CallTrace(Tracing tracing, Span span, Context context, SpanTimestamp times) {
@@ -62,7 +62,7 @@ final class CallTrace implements Trace {
         span.end(times.epochNanos(now), TimeUnit.NANOSECONDS);
     }
 
-    /** Returns its end. */
+    /** Records a child span and returns its end time. */
     private long stage(String name, long begun, long ended) {
         long end = Math.max(begun, ended);
         tracing.tracer()

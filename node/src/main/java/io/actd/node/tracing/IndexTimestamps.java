@@ -1,8 +1,7 @@
 package io.actd.node.tracing;
 
 /**
- * The times at which one stage, such as the commit, reached each index of the log; keeps the last {@link #KEPT} of them.
- * Thread-safe.
+ * Records when one stage, such as commit, reached each log index. Keeps the last {@link #KEPT} records. Thread-safe.
  */
 final class IndexTimestamps {
     private static final int KEPT = 4096;
@@ -18,8 +17,8 @@ final class IndexTimestamps {
     }
 
     /**
-     * When the stage reached that index; {@code otherwise} if it has not yet. For an index older than all times kept: the oldest
-     * of them.
+     * Returns when the stage reached the index, or {@code otherwise} if it has not. For an evicted index, returns the
+     * oldest time kept.
      */
     synchronized long when(long index, long otherwise) {
         long found = otherwise;

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Traces calls and sends their spans to a collector. The queue to it is short and has a thread of its own: if the collector is
- * slow or away, spans are dropped and no call waits. Thread-safe.
+ * Traces calls and exports their spans to a collector, through a bounded queue and a dedicated thread. If the collector
+ * is slow or down, spans are dropped and no call waits. Thread-safe.
  */
 public final class Tracing implements AutoCloseable {
     private static final String PARENT = "traceparent";
     private static final Duration SEND_EVERY = Duration.ofSeconds(1);
     private static final long LAST_SPANS_MILLIS = 500;
     private static final double MILLION = 1e6;
-    /** Held here, or the JDK would forget the logger and its handler. */
+    /** A strong reference, without which the logger and its handler would be garbage-collected. */
     private static final Logger SDK = Logger.getLogger("io.opentelemetry");
 
     private static final TextMapGetter<String> HEADER = new TextMapGetter<>() {
@@ -46,9 +46,10 @@ public final class Tracing implements AutoCloseable {
     private final Tracer tracer;
     private final IndexTimestamps persisted = new IndexTimestamps();
     private final IndexTimestamps committed = new IndexTimestamps();
-    /** Calls whose command is on its way, by request id. */
+    /** The traced calls whose commands are in flight, by request ID. */
     private final Map<Long, CallTrace> underWay = new ConcurrentHashMap<>();
 
+    /** Starts the exporter. The collector need not be reachable. */
     public Tracing(TracingFlags flags) {
         intoOurLog();
         var resource = Attributes.builder().put("service.name", flags.serviceName());
@@ -66,7 +67,7 @@ public final class Tracing implements AutoCloseable {
         this.tracer = provider.get("io.actd");
     }
 
-    /** The SDK complains through the JDK's logger, which would write between our lines. */
+    /** Redirects the SDK's java.util.logging output, which would otherwise corrupt the log format. */
     private static void intoOurLog() {
         SDK.setUseParentHandlers(false);
         if (SDK.getHandlers().length > 0) return;
@@ -86,10 +87,10 @@ public final class Tracing implements AutoCloseable {
     }
 
     /**
-     * A unary call began; null if it is not followed.
+     * Starts the span of a unary call. Returns null if the call is not sampled.
      *
-     * @param method as {@code etcdserverpb.KV/Put}
-     * @param parent {@code traceparent} of the client
+     * @param method e.g. {@code etcdserverpb.KV/Put}
+     * @param parent the client's {@code traceparent} header
      */
     public @Nullable Trace begin(String method, @Nullable String parent) {
         var context = parent == null
@@ -134,7 +135,7 @@ public final class Tracing implements AutoCloseable {
         call.applied(persisted.when(index, now), committed.when(index, now), now);
     }
 
-    /** Sends the spans that are left, but does not wait long for the collector. */
+    /** Flushes the remaining spans, waiting at most 500 ms for the collector. */
     @Override
     public void close() {
         provider.shutdown().join(LAST_SPANS_MILLIS, TimeUnit.MILLISECONDS);

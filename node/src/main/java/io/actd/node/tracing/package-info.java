@@ -1,4 +1,4 @@
-/** Spans of OpenTelemetry for clients' calls, and for what happens to a write on its way. */
+/** OpenTelemetry spans for client calls and for the stages of a write. */
 @NullMarked
 package io.actd.node.tracing;
 

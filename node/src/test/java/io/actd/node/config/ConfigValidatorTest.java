@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Spec operations.md §4: the exact texts. */
+/** Checks the exact error messages of spec operations.md §4. */
 class ConfigValidatorTest {
     private static FlagValues settings(String args) throws Exception {
         return CommandLine.parse(FlagTable.load(), args.isEmpty() ? List.of() : List.of(args.split(" ")));
@@ -69,7 +69,7 @@ class ConfigValidatorTest {
                 // V19, V21
                 "--enable-distributed-tracing --distributed-tracing-sampling-rate=-1|distributed tracing configurition is not valid: (sampling rate -1 is not within 0 and 1000000)",
                 "--compact-hash-check-time=0|--compact-hash-check-time must be >0 (set to 0s)",
-                "--feature-gates=LeaseCheckpointPersist=false|feature gate LeaseCheckpoint without LeaseCheckpointPersist is not supported: what is replicated is stored",
+                "--feature-gates=LeaseCheckpointPersist=false|feature gate LeaseCheckpoint without LeaseCheckpointPersist is not supported: checkpoints are always persisted",
                 "--feature-gates=LeaseCheckpoint=false,LeaseCheckpointPersist=true|enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
                 // limits
                 "--max-request-bytes=0|--max-request-bytes must be >0 (set to 0)",
@@ -83,7 +83,7 @@ class ConfigValidatorTest {
                 "--auth-token=jwt,sign-method=HS256,pub-key=a|--auth-token: HS256 needs the file of a secret as priv-key",
                 "--auth-token=jwt,sign-method=HS256,priv-key=a,ttl=0s|--auth-token: ttl must be >0 (set to 0s)",
                 "--auth-token=jwt,sign-method=HS256,priv-key=a,ttl=x|--auth-token: ttl: time: invalid duration \"x\"",
-                "--auth-token=jwt,key=a|--auth-token: expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key=a\" is none of these, or there twice",
+                "--auth-token=jwt,key=a|--auth-token: expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key=a\" is unknown or repeated",
                 // TLS
                 "--cipher-suites=foo|unexpected TLS cipher suite \"foo\"",
                 "--cert-file=x|KeyFile and CertFile must both be present[key: , cert: x]",
@@ -176,7 +176,7 @@ class ConfigValidatorTest {
         assertEquals(-1, config("--quota-backend-bytes=-5").history().quotaBytes());
     }
 
-    @Test // beyond etcd
+    @Test // not in etcd
     void disk_reserve() throws Exception {
         assertEquals(256 << 20, config("").history().diskReserveBytes());
         assertEquals(1 << 20, config("--disk-reserve-bytes=1048576").history().diskReserveBytes());

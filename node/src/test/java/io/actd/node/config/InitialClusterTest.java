@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Founding and joining clusters of several members (spec OP-33, OP-35, OP-38). */
+/** Bootstrapping and joining clusters of several members (spec OP-33, OP-35, OP-38). */
 class InitialClusterTest {
     private static final String THREE =
             "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3";
@@ -106,7 +106,7 @@ class InitialClusterTest {
                 7,
                 "3.6.0",
                 List.of(
-                        member(1, "http://localhost:2"), // the same place by another name
+                        member(1, "http://localhost:2"), // the same address under another name
                         member(2, "http://127.0.0.1:3"),
                         member(3, "http://127.0.0.1:1")));
         var identity = joining().joined(running);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Founding by DNS (spec OP-50), with a name server that knows one service. */
+/** Tests SRV discovery (spec OP-50) against a DNS server that knows one service. */
 class SrvRecordsTest {
     private static final String SERVICE = "_etcd-server-blue._tcp.example.org";
 
@@ -73,7 +73,7 @@ class SrvRecordsTest {
         out.writeInt(0);
         out.write(question, 12, end - 12);
         for (int port : known ? ports : List.<Integer>of()) {
-            out.writeShort(0xc00c); // the name that was asked for
+            out.writeShort(0xc00c); // a pointer to the queried name
             out.writeShort(33);
             out.writeShort(1);
             out.writeInt(60);
@@ -124,7 +124,7 @@ class SrvRecordsTest {
             var members = threads.invokeAll(starts.toList(), 2, TimeUnit.MINUTES);
             try (var one = members.getFirst().get();
                     var other = members.getLast().get()) {
-                assertFalse(one.isLeader() && other.isLeader(), "each member founded its own cluster");
+                assertFalse(one.isLeader() && other.isLeader(), "each member bootstrapped its own cluster");
             }
         } finally {
             System.clearProperty("java.naming.provider.url");

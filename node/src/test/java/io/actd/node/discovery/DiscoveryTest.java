@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spec OP-49. The registry is another actd. */
+/** Tests v3 discovery (spec OP-49), with another actd as the discovery cluster. */
 class DiscoveryTest {
     private static final String FREE = "http://127.0.0.1:0";
 

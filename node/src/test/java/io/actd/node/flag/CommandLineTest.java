@@ -130,7 +130,7 @@ class CommandLineTest {
         parse("--snapshot", "--config=x", "--max-retry-attempts", "3", "-vv");
     }
 
-    @Test // §2: every default must pass its own type, and be readable
+    @Test // §2
     void defaults_are_values() {
         for (var flag : table.flags()) {
             if (!flag.defaultValue().isEmpty()) {
@@ -139,7 +139,7 @@ class CommandLineTest {
         }
     }
 
-    @Test // OP-120, both generations
+    @Test // OP-120: the flags of current and earlier kubeadm versions
     void kubeadm_flags_are_known() throws Exception {
         parse(
                 "--feature-gates=InitialCorruptCheck=true",

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/flags.md} says what the server's own table says. With {@code -Dactd.write} it is written anew. */
+/**
+ * Checks that {@code docs/reference/flags.md} matches the flag table. With {@code -Dactd.write}, regenerates the page.
+ */
 class FlagPageTest {
     private static final Path PAGE = Path.of("..", "docs/reference/flags.md");
 
@@ -15,16 +17,18 @@ class FlagPageTest {
         var page = new StringBuilder("""
                 # Flags
 
-                All flags of etcd 3.7, and those beyond it. Each is also an environment variable (`ETCD_DATA_DIR`) and a field of the
-                configuration file.
+                actd accepts all flags of etcd 3.7, and adds a few. Each flag can also be set as an environment variable (`ETCD_DATA_DIR`)
+                or in the configuration file.
 
-                - **works**: as in etcd.
-                - **no effect**: accepted, so that a configuration of etcd starts actd, too. The row says why.
-                - **refused**: accepted at its default only; any other value stops the start.
+                - **works**: behaves as in etcd.
+                - **no effect**: accepted so that an etcd configuration also starts actd. The description says why.
+                - **rejected**: any value other than the default fails startup.
                 """);
         FlagTable.load().groups().forEach((title, flags) -> {
             if (title.equals("-")) return;
-            page.append("\n## ").append(title).append("\n\n| flag | default | | meaning |\n|---|---|---|---|\n");
+            page.append("\n## ")
+                    .append(title)
+                    .append("\n\n| flag | default | support | description |\n|---|---|---|---|\n");
             for (var flag : flags) {
                 var given = flag.defaultValue().isEmpty() ? "" : "`" + flag.defaultValue() + "`";
                 page.append("| `%s` | %s | %s | %s |\n"
@@ -39,7 +43,7 @@ class FlagPageTest {
         return switch (standing) {
             case WORKS -> "works";
             case IGNORED -> "no effect";
-            case REFUSED -> "**refused**";
+            case REJECTED -> "**rejected**";
         };
     }
 }

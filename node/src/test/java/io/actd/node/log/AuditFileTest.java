@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The audit log's file under load. */
+/** Tests the audit log file under load. */
 class AuditFileTest {
     private static final byte[] LINE = ("{\"x\":\"" + "x".repeat(1000) + "\"}\n").getBytes(StandardCharsets.US_ASCII);
 
@@ -98,7 +98,8 @@ class AuditFileTest {
     void or_it_holds_requests_until_there_is_room() throws Exception {
         var pipe = dir.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
-        try (var reader = new RandomAccessFile(pipe.toFile(), "rw"); // opens without a writer, too
+        try (var reader =
+                        new RandomAccessFile(pipe.toFile(), "rw"); // unlike "r", does not block until there is a writer
                 var audit = open(pipe.toString(), true)) {
             while (audit.awaitCapacity().isDone()) audit.write(LINE, LINE.length);
             var room = audit.awaitCapacity();

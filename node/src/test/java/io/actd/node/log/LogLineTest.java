@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Spec OP-83 to OP-88: what stands in the log, read back from a file. */
+/** Tests the log format of spec OP-83 to OP-88 by reading a log file back. */
 class LogLineTest {
     private static final Logger log = LoggerFactory.getLogger(LogLineTest.class);
 
@@ -129,7 +129,7 @@ class LogLineTest {
         var file = to("info", false);
         for (var i = 0; i < 1000; i++) log.info("flood");
         var lines = Files.readAllLines(file).size();
-        // A second may end in between: then it starts anew.
+        // The counter is reset if a new second begins during the loop.
         assertTrue(lines >= 100 && lines <= 400, lines + " lines");
     }
 

@@ -30,7 +30,7 @@ class NodeMetricsTest {
         return new String(metrics.api().exposition(Format.TEXT), StandardCharsets.UTF_8);
     }
 
-    @Test // §8: unlabelled metrics exist from the start, whatever alerts and dashboards use
+    @Test // §8: the unlabelled metrics that alerts and dashboards use
     void alerts_find_their_metrics_before_anything_happened() throws Exception {
         var text = text(metrics());
         for (var name : List.of(

@@ -45,7 +45,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A member that joins looks at the cluster it finds first. */
+/** Tests how a member without a WAL decides whether to join the cluster that its peers describe. */
 class BootstrapOrJoinTest {
     private static final String OWN = "http://127.0.0.1:1";
 
@@ -72,12 +72,12 @@ class BootstrapOrJoinTest {
         networks.forEach(TcpNetwork::close);
     }
 
-    /** Joins a cluster of two, this member being the second, that has that version. */
+    /** Joins a cluster of this version as the second of two members. */
     private long join(String version) throws Exception {
         return join(members -> new Described(new ClusterDescription(7, version, members), false, false, true, 0));
     }
 
-    /** Joins a cluster of two, this member being the second, that answers so. */
+    /** Joins as the second of two members; the peer sends the given response. */
     private long join(Function<List<Member>, Described> answer) throws Exception {
         var other = running;
         new Peer(running).respond(answer.apply(List.of(member(1, other), member(2, OWN))));
@@ -98,7 +98,7 @@ class BootstrapOrJoinTest {
         return new BootstrapOrJoin(initial, new ClusterDirectoryClient(network()), 5, true);
     }
 
-    /** Another member, which accepts connections, and responds once it has a response. */
+    /** A peer that accepts connections, and responds once it has been given a response. */
     private final class Peer {
         /** Completed by the first response. */
         private volatile CompletableFuture<DescribeResponse> response = new CompletableFuture<>();
@@ -124,14 +124,14 @@ class BootstrapOrJoinTest {
             if (!response.complete(answer)) response = CompletableFuture.completedFuture(answer);
         }
 
-        /** Returns when the joining member has had this peer's response several times, and still asks. */
+        /** Blocks until the joining member has polled this peer several more times. */
         void awaitMoreRequests() throws InterruptedException {
             requests.drainPermits();
             assertTrue(requests.tryAcquire(5, 60, TimeUnit.SECONDS), "the member has stopped asking");
         }
     }
 
-    /** The response of a member of a, b and c that knows no leader. */
+    /** The response of a leaderless member of the cluster a, b, c. */
     private Described described(long history, Map<Long, Long> disks) {
         var members = List.of(member(1, running), member(2, OWN), member(3, third));
         return new Described(
@@ -224,7 +224,9 @@ class BootstrapOrJoinTest {
         assertEquals(2, join("3.6.0"));
     }
 
-    /** Such a disk was put back to the moment before it joined. Its id stays removed, so only another disk can have the place. */
+    /**
+     * The disk was rolled back to before it joined. Its member ID stays removed, so only another disk can replace it.
+     */
     @Test
     void diskOfARemovedMember_doesNotWaitForAPlace() {
         var disks = Map.of(2L, 9L);

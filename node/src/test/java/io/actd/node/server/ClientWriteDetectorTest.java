@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 class ClientWriteDetectorTest {
     private static final Payload EMPTY = Payload.of(new byte[0]);
 
-    /** Whether a log has writes if this entry follows those of the bootstrap and of the first leader. */
+    /**
+     * Returns whether this entry counts as a client write when it follows those of the bootstrap and the first leader.
+     */
     private static boolean isWrite(Entry.Type type, Payload payload) {
         var entries = List.of(
                 new Entry(1, 1, Entry.Type.CONF_CHANGE, EMPTY),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A process that has lost a part ends with status 1 and says why, whatever the log is told. */
+/** If an essential actor fails, the process exits with status 1 and prints the reason, whatever the logging flags. */
 class ComponentFailureTest {
     @TempDir
     Path dir;
@@ -43,7 +43,7 @@ class ComponentFailureTest {
         builder.environment().put("ACTD_FAILPOINTS", "actor-" + actor + "=break(2)");
         var process = builder.start();
         try {
-            assertTrue(process.waitFor(5, TimeUnit.MINUTES), "it goes on");
+            assertTrue(process.waitFor(5, TimeUnit.MINUTES), "the process is still running");
             assertEquals(1, process.exitValue());
             var text = Files.readString(said);
             assertTrue(text.contains("actd: " + actor + " ended: failpoint actor-" + actor + " reached\n"), text);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A start that fails within an application leaves no thread running and no file locked. */
+/** A failed start of an embedded member leaves no thread running and no file locked. */
 class StartupFailureTest {
     private final Set<Thread> before = Thread.getAllStackTraces().keySet();
     private final Map<String, String> flags = new HashMap<>();
@@ -52,7 +52,7 @@ class StartupFailureTest {
             boolean ours = !thread.isDaemon() || thread.getName().startsWith("actd");
             if (before.contains(thread) || !ours) continue;
             thread.join(Duration.ofSeconds(30));
-            assertFalse(thread.isAlive(), "still runs: " + thread);
+            assertFalse(thread.isAlive(), "still running: " + thread);
         }
     }
 
@@ -60,7 +60,7 @@ class StartupFailureTest {
         Node.start(NodeConfig.parse(flags), new Failpoints(), program).stop();
     }
 
-    /** Pekko loads these when its system has only a scheduler, and when it has actors. */
+    /** Pekko loads the first class when the system has only a scheduler, and the second when it has actors. */
     @ParameterizedTest
     @ValueSource(
             strings = {"org.apache.pekko.cluster.ClusterActorRefProvider", "io.actd.actors.peer.ShutdownDeadline$Id"})

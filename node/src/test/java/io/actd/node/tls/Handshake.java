@@ -5,11 +5,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** Two engines that greet each other in memory. */
+/** Runs a TLS handshake between two engines in memory. */
 final class Handshake {
     private Handshake() {}
 
-    /** Returns when both sides have agreed, and a byte was sent each way: with TLS 1.3 a refusal may come late. */
+    /** Returns when both sides have finished and consumed all records: with TLS 1.3, a rejection may arrive late. */
     static void between(SSLEngine client, SSLEngine server) throws SSLException {
         var toServer = ByteBuffer.allocate(1 << 17);
         var toClient = ByteBuffer.allocate(1 << 17);
@@ -18,7 +18,8 @@ final class Handshake {
             step(server, toClient, toServer);
             if (isDone(client) && isDone(server) && toServer.position() == 0 && toClient.position() == 0) return;
         }
-        throw new AssertionError("no end: " + client.getHandshakeStatus() + ", " + server.getHandshakeStatus());
+        throw new AssertionError(
+                "handshake did not finish: " + client.getHandshakeStatus() + ", " + server.getHandshakeStatus());
     }
 
     private static boolean isDone(SSLEngine engine) {

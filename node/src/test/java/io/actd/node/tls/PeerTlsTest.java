@@ -69,7 +69,7 @@ class PeerTlsTest {
             server.listen(List.of(listenUrl), KIT.system(), question -> CompletableFuture.completedFuture(ANSWER));
             Supplier<ClusterAnswer> ask = () -> client.ask(url, ClusterQuestion.getDefaultInstance(), TIMEOUT, () -> {})
                     .join();
-            // The first handshake of a JVM may time out on a busy machine.
+            // The first handshake of a JVM may time out on a busy host.
             if (accepted) assertEquals(ANSWER, KIT.createTestProbe().awaitAssert(TIMEOUT, ask::get));
             else assertThrows(CompletionException.class, ask::get);
         }
@@ -102,7 +102,7 @@ class PeerTlsTest {
         assertAccepted(false, "https" + address, "http" + address, "TLS1.3");
     }
 
-    /** The name of a Unix socket stands for the host, so that no name server is needed. */
+    /** The name of a Unix socket serves as the host name, so no DNS is needed. */
     @ParameterizedTest
     @CsvSource({"etcd_1, etcd_1, true", "etcd_1, etcd_2, false", "m1.test., m1.test, true", "m1.test, m2.test, false"})
     void serverCertificate_mustNameTheHostOfTheUrl(String host, String certified, boolean accepted) throws Exception {

@@ -138,7 +138,7 @@ class TlsContextTest {
         greet(client.client("127.0.0.1", 1), server.server());
         Files.delete(directory.resolve("crl.der"));
         Files.writeString(directory.resolve(damaged), "damaged");
-        authority.revoke("crl.der", 3); // the authority's own is 1, the server's 2
+        authority.revoke("crl.der", 3); // the client's serial number; the CA has 1, the server 2
         assertThrows(SSLException.class, () -> greet(client.client("127.0.0.1", 1), server.server()));
     }
 
@@ -161,7 +161,7 @@ class TlsContextTest {
                         .getName());
     }
 
-    /** As a new file, which no clock is too coarse for. */
+    /** Moves the file, so that the change is detected even with coarse timestamps. */
     private void replace(String from, String to) throws Exception {
         Files.move(directory.resolve(from), directory.resolve(to), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     }
@@ -242,7 +242,7 @@ class TlsContextTest {
                 ANY);
         var context = TlsContext.open(settings);
         greet(context.client("anywhere", 1), context.server());
-        // Clients built on BoringSSL do not take P-521, which etcd has.
+        // BoringSSL clients do not support P-521, which etcd uses.
         var key = (ECPublicKey)
                 PemFiles.certificates(made.certificate()).getFirst().getPublicKey();
         assertEquals(256, key.getParams().getCurve().getField().getFieldSize());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys of signed tokens as operators have them (spec OP-118). */
+/** Tests the JWT key files that operators use (spec OP-118). */
 class TokenKeysTest {
     @TempDir
     private Path dir;
@@ -59,7 +59,7 @@ class TokenKeysTest {
     @Test
     void a_short_secret_signs_as_it_is() throws Exception {
         Files.writeString(dir.resolve("secret"), "my");
-        // Made with another library: {"username":"alice","revision":7}, no end.
+        // Signed by another library: {"username":"alice","revision":7}, without expiry.
         var foreign =
                 "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJ1c2VybmFtZSI6ImFsaWNlIiwicmV2aXNpb24iOjd9.eQaOTMd9xSfiZ5TJwvt3S_jZbZKqdvsyc1N6b4Iysvs";
         assertEquals(new AuthInfo("alice", 7), read("HS256", "", "secret").verify(foreign));
@@ -70,9 +70,9 @@ class TokenKeysTest {
         authority.issue("ec", "x");
         authority.write("other.pub", TestCa.keys("EC", 256).getPublic());
         assertRefused("open " + dir.resolve("none.key") + ": no such file", "ES256", "", "none.key");
-        assertRefused(dir.resolve("ec.key") + " is of no use for RS256", "RS256", "", "ec.key");
-        assertRefused(dir.resolve("ec.key") + " is of no use for ES512", "ES512", "", "ec.key");
-        assertRefused(dir.resolve("ec.key") + " is of no use for ES256", "ES256", "other.pub", "ec.key");
+        assertRefused(dir.resolve("ec.key") + " cannot be used with RS256", "RS256", "", "ec.key");
+        assertRefused(dir.resolve("ec.key") + " cannot be used with ES512", "ES512", "", "ec.key");
+        assertRefused(dir.resolve("ec.key") + " cannot be used with ES256", "ES256", "other.pub", "ec.key");
         assertRefused(dir.resolve("other.pub") + ": holds no private key", "ES256", "", "other.pub");
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** Receives spans over OTLP. It reads the messages by field numbers, without generated classes. */
 final class Collector implements AutoCloseable {
-    /** Ids in hex; {@code parent} empty if there is none; times in nanoseconds since 1970. */
+    /** A span. IDs are hex, {@code parent} is empty for a root span, and times are nanoseconds since the epoch. */
     record Received(String trace, String id, String parent, String name, long begun, long ended) {}
 
     final BlockingQueue<Received> spans = new LinkedBlockingQueue<>();
