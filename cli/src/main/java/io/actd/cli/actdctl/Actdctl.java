@@ -35,22 +35,22 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The tool for running servers, with the flags of all its commands (spec ctl.md §1.1). */
+/** The {@code actdctl} entry point and its global flags (spec ctl.md §1.1). */
 @Command(
         name = "actdctl",
         description = {
-            "Reads, writes and administers actd and etcd.",
+            "Command-line client for actd and etcd.",
             "",
-            "\"actdctl options\" lists the flags all commands know, such as --endpoints. They can also be set as ETCDCTL_FLAG."
+            "\"actdctl options\" lists the global flags, such as --endpoints. They can also be set as ETCDCTL_FLAG."
         },
         synopsisSubcommandLabel = "COMMAND")
 public final class Actdctl implements Runnable {
     private static final String ENVIRONMENT = "ETCDCTL_";
 
-    /** Commands are created only when needed: reading the flags of all commands would slow down the start. */
+    /** Commands are created lazily, because reflecting over all of them would slow down startup. */
     private static final Map<String, Supplier<Object>> COMMANDS = new LinkedHashMap<>();
 
-    /** Commands that need all other commands. */
+    /** Commands that need every other command to be registered. */
     private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "man");
 
     static {
@@ -98,27 +98,27 @@ public final class Actdctl implements Runnable {
             split = ",",
             scope = INHERIT,
             hidden = true,
-            description = "servers (default 127.0.0.1:2379)")
+            description = "server endpoints (default 127.0.0.1:2379)")
     List<String> endpoints = List.of("127.0.0.1:2379");
 
     @Option(
             names = {"-w", "--write-out"},
             scope = INHERIT,
             hidden = true,
-            description = "fields, json, protobuf, simple or table (default simple)")
+            description = "output format: fields, json, protobuf, simple or table (default simple)")
     String writeOut = "simple";
 
-    @Option(names = "--hex", scope = INHERIT, hidden = true, description = "prints bytes and ids in hexadecimal")
+    @Option(names = "--hex", scope = INHERIT, hidden = true, description = "prints bytes and IDs in hexadecimal")
     boolean hex;
 
-    @Option(names = "--dial-timeout", scope = INHERIT, hidden = true, description = "for a connection (default 2s)")
+    @Option(names = "--dial-timeout", scope = INHERIT, hidden = true, description = "timeout for connecting (default 2s)")
     String dialTimeout = "2s";
 
     @Option(
             names = "--command-timeout",
             scope = INHERIT,
             hidden = true,
-            description = "for short commands (default 5s)")
+            description = "timeout for short-running commands (default 5s)")
     @Nullable
     String commandTimeout;
 
@@ -126,15 +126,15 @@ public final class Actdctl implements Runnable {
             names = "--cacert",
             scope = INHERIT,
             hidden = true,
-            description = "authorities that sign the servers' certificates")
+            description = "CA bundle for verifying servers")
     @Nullable
     Path cacert;
 
-    @Option(names = "--cert", scope = INHERIT, hidden = true, description = "the client's certificate")
+    @Option(names = "--cert", scope = INHERIT, hidden = true, description = "client certificate file")
     @Nullable
     Path cert;
 
-    @Option(names = "--key", scope = INHERIT, hidden = true, description = "its key")
+    @Option(names = "--key", scope = INHERIT, hidden = true, description = "private key of the client certificate")
     @Nullable
     Path key;
 
@@ -142,7 +142,7 @@ public final class Actdctl implements Runnable {
             names = "--insecure-skip-tls-verify",
             scope = INHERIT,
             hidden = true,
-            description = "believes any certificate")
+            description = "skips verification of server certificates")
     boolean skipVerify;
 
     @Option(
@@ -150,35 +150,35 @@ public final class Actdctl implements Runnable {
             fallbackValue = "true",
             scope = INHERIT,
             hidden = true,
-            description = "no TLS for endpoints without a scheme (default true)")
+            description = "uses plaintext for endpoints without a scheme (default true)")
     boolean insecureTransport = true;
 
-    @Option(names = "--user", scope = INHERIT, hidden = true, description = "NAME[:PASSWORD]; asks for the password")
+    @Option(names = "--user", scope = INHERIT, hidden = true, description = "NAME[:PASSWORD]; prompts for a missing password")
     String user = "";
 
-    @Option(names = "--password", scope = INHERIT, hidden = true, description = "the password, if not in --user")
+    @Option(names = "--password", scope = INHERIT, hidden = true, description = "password, unless given in --user")
     @Nullable
     String password;
 
-    @Option(names = "--auth-jwt-token", scope = INHERIT, hidden = true, description = "a token instead of a login")
+    @Option(names = "--auth-jwt-token", scope = INHERIT, hidden = true, description = "JWT to use instead of a user and password")
     String jwtToken = "";
 
     @Option(
             names = {"-d", "--discovery-srv"},
             scope = INHERIT,
             hidden = true,
-            description = "a domain whose SRV records name the endpoints")
+            description = "domain whose SRV records list the endpoints")
     String discoverySrv = "";
 
-    @Option(names = "--discovery-srv-name", scope = INHERIT, hidden = true, description = "name of the service in them")
+    @Option(names = "--discovery-srv-name", scope = INHERIT, hidden = true, description = "suffix of the SRV service name")
     String discoverySrvName = "";
 
-    /** The words behind {@code --}: a program that {@code watch} runs for each change. */
+    /** The arguments after {@code --}: the command that {@code watch} runs for each event. */
     List<String> command = List.of();
 
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
 
-    @Option(names = "--debug", scope = INHERIT, hidden = true, description = "says what the flags are")
+    @Option(names = "--debug", scope = INHERIT, hidden = true, description = "accepted for compatibility with etcdctl; has no effect")
     boolean debug;
 
     /** Accepted for compatibility with etcdctl; has no effect. */
@@ -202,10 +202,11 @@ public final class Actdctl implements Runnable {
         line.usage(line.getOut());
     }
 
+    /** Runs one command and exits with etcdctl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
         int code = new Actdctl().execute(System.getenv(), RawArguments.given(args));
         System.out.flush();
-        // Ends at once: there is nothing to clean up.
+        // There is nothing to clean up.
         Runtime.getRuntime().halt(code);
     }
 
@@ -253,7 +254,7 @@ public final class Actdctl implements Runnable {
         return false;
     }
 
-    /** Writes what is left of the output. A reader that has closed it wants no more; any other failure is an error. */
+    /** Flushes the output and returns the exit status. A broken pipe is not an error; any other failure is. */
     private int flushed(int code) {
         try {
             out.flush();

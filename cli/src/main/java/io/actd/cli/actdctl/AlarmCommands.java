@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "alarm",
-        description = "Alarms, which stop writes.",
+        description = "Lists and disarms alarms.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {AlarmCommands.All.class, AlarmCommands.Disarm.class})
 final class AlarmCommands extends CommandGroup {
@@ -28,7 +28,7 @@ final class AlarmCommands extends CommandGroup {
                 });
     }
 
-    @Command(name = "list", description = "Lists alarms.")
+    @Command(name = "list", description = "Lists active alarms.")
     static final class All extends ClientCommand {
         @Override
         int run() {
@@ -38,7 +38,7 @@ final class AlarmCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "disarm", description = "Takes all alarms back: free space before.")
+    @Command(name = "disarm", description = "Disarms all alarms. For NOSPACE, free up space first.")
     static final class Disarm extends ClientCommand {
         @Override
         int run() {

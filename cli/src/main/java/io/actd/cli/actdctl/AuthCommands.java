@@ -12,11 +12,11 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "auth",
-        description = "Switches users and permissions on and off.",
+        description = "Enables and disables authentication.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {AuthCommands.Enable.class, AuthCommands.Disable.class, AuthCommands.Status.class})
 final class AuthCommands extends CommandGroup {
-    @Command(name = "enable", description = "From now on everybody must log in. There must be a user root.")
+    @Command(name = "enable", description = "Enables authentication. The user root must exist.")
     static final class Enable extends ClientCommand {
         @Override
         int run() {
@@ -48,7 +48,7 @@ final class AuthCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "disable", description = "From now on everybody may do everything.")
+    @Command(name = "disable", description = "Disables authentication.")
     static final class Disable extends ClientCommand {
         @Override
         int run() {
@@ -58,7 +58,7 @@ final class AuthCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "status", description = "Says whether it is on.")
+    @Command(name = "status", description = "Prints whether authentication is enabled.")
     static final class Status extends ClientCommand {
         @Override
         int run() {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "backup",
-        description = "Saves every change as it comes, and restores any moment.",
+        description = "Continuous backup and point-in-time restore.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BackupCommands.Run.class,
@@ -25,27 +25,27 @@ final class BackupCommands extends CommandGroup {
     @Command(
             name = "run",
             description = {
-                "Saves a snapshot and then every change as it comes, until it is interrupted: run DIR.",
+                "Saves a snapshot, then records every change until interrupted: run DIR.",
                 "",
-                "Started again, it goes on where it was. With auth it needs the user root."
+                "Resumes where it stopped when restarted. Requires the user root if authentication is enabled."
             },
             footer = {
                 "",
                 "Example:",
                 "  actdctl --endpoints m1:2379,m2:2379,m3:2379 backup run /backup --keep 24h,7d,4w",
                 "",
-                "--keep 24h,7d,4w keeps every change of 24 hours, the last snapshot of each of 7 days, and of each of 4 weeks."
+                "--keep 24h,7d,4w retains all changes of the last 24 hours, 7 daily snapshots and 4 weekly snapshots."
             })
     static final class Run extends ClientCommand {
         private static final Duration TO_FINISH = Duration.ofSeconds(10);
 
-        @Option(names = "--keep", paramLabel = "RULES", description = "what to keep, e.g. 24h,7d,4w (default: all)")
+        @Option(names = "--keep", paramLabel = "RULES", description = "retention policy, e.g. 24h,7d,4w (default: all)")
         String keep = "";
 
         @Option(
                 names = "--snapshot-every",
                 paramLabel = "DURATION",
-                description = "0: never again after the first (default ${DEFAULT-VALUE})")
+                description = "interval between snapshots; 0 takes only the first (default ${DEFAULT-VALUE})")
         String snapshotEvery = "24h";
 
         @Override
@@ -63,7 +63,7 @@ final class BackupCommands extends CommandGroup {
                 try {
                     running.join(TO_FINISH);
                 } catch (InterruptedException e) {
-                    // all changes that were forced to disk are safe
+                    // all changes that were synced are safe
                 }
             }));
             try {

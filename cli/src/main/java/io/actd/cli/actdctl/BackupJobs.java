@@ -28,19 +28,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow work of a {@link BackupRecorder}, one job at a time on its own thread. One job saves a snapshot with the server's hash of
- * it, and deletes old files. The other asks up to which revision the server is compacted. The last step of each runs on the
- * recorder's thread.
+ * Runs the slow work of a {@link BackupRecorder} on a background thread, one job at a time. The snapshot job saves a
+ * snapshot with the server's hash, and applies the retention policy. The compaction job fetches the server's compact
+ * revision. The last step of each job runs on the recorder's thread.
  */
 final class BackupJobs {
     private static final Duration PART_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration COMPACTION_EVERY = Duration.ofMinutes(5);
     private static final Duration AGAIN = Duration.ofSeconds(2);
-    /** The pause if there was no space, or the snapshot was damaged. */
+    /** The retry delay after a local failure, such as a full disk or a corrupt snapshot. */
     private static final Duration LATER = Duration.ofMinutes(1);
 
-    /** Saves a message among the changes. */
+    /** Appends a message to the current change file. */
     @FunctionalInterface
     interface Records {
         void append(Message message) throws IOException;
@@ -63,7 +63,9 @@ final class BackupJobs {
     private Instant compactionDue = Instant.MAX;
     private @Nullable FutureTask<Ending> underWay;
 
-    /** @param snapshotEvery zero for no more snapshots than each series needs */
+    /**
+     * @param snapshotEvery zero to take only the first snapshot of each series
+     */
     BackupJobs(
             RpcClient.Settings settings,
             BackupDirectory backup,
@@ -77,7 +79,7 @@ final class BackupJobs {
         this.log = log;
     }
 
-    /** A new series: it needs a snapshot of this revision or a later one at once. */
+    /** Starts a new series, which immediately needs a snapshot at or after this revision. */
     void begin(BackupSeries begun, long revision) {
         series = begun;
         firstRevision = revision;
@@ -85,7 +87,7 @@ final class BackupJobs {
         compactionDue = snapshotDue;
     }
 
-    /** A series from an earlier run: its next snapshot is due when its last is old enough. */
+    /** Resumes a series from an earlier run, and schedules the next snapshot relative to its last one. */
     void goOn(BackupSeries begun) {
         begin(begun, begun.changes().getFirst().firstRevision() - 1);
         if (!begun.snapshots().isEmpty()) {
@@ -116,7 +118,7 @@ final class BackupJobs {
 
     private void begin(Callable<Ending> chore) {
         underWay = new FutureTask<>(chore);
-        var thread = new Thread(underWay, "chore");
+        var thread = new Thread(underWay, "backup-job");
         thread.setDaemon(true);
         thread.start();
     }
@@ -129,7 +131,7 @@ final class BackupJobs {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             boolean isServer = cause instanceof RpcException;
             var reason = isServer ? cause.getMessage() : CommandRunner.reason(cause);
-            log.accept("no snapshot: " + reason + "; trying again");
+            log.accept("failed to save a snapshot: " + reason + "; retrying");
             snapshotDue = Instant.now().plus(isServer ? AGAIN : LATER);
         } catch (InterruptedException e) {
             throw new RpcException(RpcException.CANCELLED, "interrupted");
@@ -152,7 +154,7 @@ final class BackupJobs {
     private static @Nullable HashKVResponse hash(RpcClient remote, long revision) {
         try {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
-            // Before etcd 3.6, the answer does not contain the revision of the hash.
+            // Before etcd 3.6, the response does not contain the revision of the hash.
             return remote.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT).toBuilder()
                     .setHashRevision(revision)
                     .build();
@@ -176,7 +178,10 @@ final class BackupJobs {
         if (keep != null) backup.delete(keep.unneeded(backup.series(), Instant.now()));
     }
 
-    /** Asks for the compacted revision: the server refuses a watch from revision 1 on, and names it in the refusal. */
+    /**
+     * Fetches the compact revision: the server cancels a watch from revision 1, and reports that revision in the
+     * response.
+     */
     private Ending compaction() {
         var key = ByteString.copyFrom(new byte[1]);
         var watch = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(1);

@@ -35,19 +35,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves every change as it comes, and a snapshot from time to time. Changes are forced to disk as soon as no more are waiting,
- * and at the latest after {@link #FORCE_NANOS}. It runs on one thread; {@link BackupJobs} does slow work on another.
+ * Records every change from a watch, and takes periodic snapshots. Changes are synced to disk as soon as no more are
+ * pending, and after {@link #FORCE_NANOS} at the latest. Runs on one thread; {@link BackupJobs} does the slow work on
+ * another.
  *
- * <p>Each watch begins with the last revision that was saved. If the server now has another change at this revision, the cluster
- * was restored; if it no longer has the revision, the changes since then were compacted. In both cases a new series begins with a
- * snapshot.
+ * <p>Each watch starts at the last saved revision. If the server now has a different change at that revision, the
+ * cluster was restored; if it no longer has the revision, the changes since then were compacted. In both cases a new
+ * series starts with a snapshot.
  */
 final class BackupRecorder {
     private static final long FILE_BYTES = 32 << 20;
     private static final long FILE_MILLIS = Duration.ofHours(1).toMillis();
     private static final long FORCE_NANOS = 250_000_000;
     private static final long TICK_NANOS = 200_000_000;
-    /** After this time without changes, the recorder asks the server for its revision. The answer also shows that it is alive. */
+    /**
+     * After this time without changes, the recorder requests a progress notification, which also shows that the server
+     * is alive.
+     */
     private static final long IDLE_NANOS = 2_000_000_000;
 
     private static final long SILENT_NANOS = 20_000_000_000L;
@@ -76,7 +80,7 @@ final class BackupRecorder {
     private long clusterId;
     private @Nullable ChangeWriter file;
     private long fileMillis;
-    /** The answer with which each file begins. */
+    /** The watch creation response, with which each file starts. */
     private @Nullable WatchResponse created;
 
     private long lastMillis;
@@ -96,15 +100,15 @@ final class BackupRecorder {
         this.chores = new BackupJobs(settings, backup, snapshotEvery, keep, log);
     }
 
-    /** Lets {@link #run} finish its file and return. Any thread. */
+    /** Makes {@link #run} finish its file and return. Thread-safe. */
     void stop() {
         stopped = true;
     }
 
     /**
-     * Saves changes until it is stopped. Once a watch has begun, it waits for servers that are lost.
+     * Records changes until stopped. Once a watch has been created, it reconnects after server failures.
      *
-     * @throws IOException if the directory can not be written; the changes saved before stay good
+     * @throws IOException if the directory cannot be written; the changes saved so far remain valid
      */
     void run() throws IOException {
         try (var lock = backup.lock()) {
@@ -114,12 +118,12 @@ final class BackupRecorder {
                 try (var remote = new RpcClient(settings)) {
                     follow(remote);
                 } catch (HistoryBroken e) {
-                    log.accept(e.getMessage() + "; beginning anew with a snapshot");
+                    log.accept(e.getMessage() + "; starting a new series with a snapshot");
                     finishFile();
                     series = null;
                 } catch (RpcException e) {
                     if (created == null || e.text().contains("permission denied")) throw e;
-                    if (!e.text().equals(complaint)) log.accept(e.text() + "; trying again");
+                    if (!e.text().equals(complaint)) log.accept(e.text() + "; retrying");
                     complaint = e.text();
                     settings = settings.rotated();
                     pause();
@@ -161,7 +165,7 @@ final class BackupRecorder {
         file = null;
     }
 
-    /** The present time, but never earlier than before, even if the clock is set back. */
+    /** The current time in epoch milliseconds. Never decreases, even if the clock is set back. */
     private long now() {
         lastMillis = Math.max(lastMillis, System.currentTimeMillis());
         return lastMillis;
@@ -215,7 +219,7 @@ final class BackupRecorder {
                 if (!unforced) unforcedNanos = nanos;
                 unforced |= answer.getEventsCount() > 0;
             } else if (nanos - heardNanos > SILENT_NANOS) {
-                throw new RpcException(RpcException.UNAVAILABLE, "the server is silent");
+                throw new RpcException(RpcException.UNAVAILABLE, "the server is not responding");
             } else if (nanos - Math.max(heardNanos, askedNanos) > IDLE_NANOS) {
                 askedNanos = nanos;
                 var progress = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
@@ -224,11 +228,11 @@ final class BackupRecorder {
         }
     }
 
-    /** The next answer; null if none came in time. */
+    /** Returns the next response, or null on timeout. */
     static @Nullable WatchResponse next(RpcStream<WatchRequest, WatchResponse> stream, long nanos) {
         try {
             var answer = stream.next(nanos);
-            if (answer == null) throw new RpcException(RpcException.UNAVAILABLE, "the server ended the watch");
+            if (answer == null) throw new RpcException(RpcException.UNAVAILABLE, "the server closed the watch");
             return answer;
         } catch (RpcException e) {
             if (e.code() == RpcException.DEADLINE_EXCEEDED) return null;
@@ -243,7 +247,7 @@ final class BackupRecorder {
             if (event.getKv().getModRevision() == revisions.whole()) told = event;
         }
         if (before == null || told == null || answer.getFragment() || before.equals(told)) return;
-        throw new HistoryBroken("revision " + revisions.whole() + " is another one now: the store was restored");
+        throw new HistoryBroken("revision " + revisions.whole() + " has changed: the store was restored");
     }
 
     private void take(RpcClient remote, WatchResponse answer) throws IOException, HistoryBroken {
@@ -268,7 +272,7 @@ final class BackupRecorder {
     private HistoryBroken canceled(WatchResponse answer) {
         if (answer.getCompactRevision() == 0)
             throw new RpcException(RpcException.UNAVAILABLE, answer.getCancelReason());
-        return new HistoryBroken("changes behind revision " + revisions.whole() + " were compacted (at "
+        return new HistoryBroken("changes after revision " + revisions.whole() + " were compacted (at "
                 + answer.getCompactRevision() + ") before they could be saved");
     }
 
@@ -291,7 +295,7 @@ final class BackupRecorder {
         if (file != null) file.append(new ChangeRecord(now(), message));
     }
 
-    /** Saves the life of each new lease, because changes do not contain it. */
+    /** Saves the granted TTL of each new lease, because events do not contain it. */
     private void saveLeases(RpcClient remote, WatchResponse answer) throws IOException {
         List<LeaseTimeToLiveRequest> unknown = new ArrayList<>();
         for (var event : answer.getEventsList()) {

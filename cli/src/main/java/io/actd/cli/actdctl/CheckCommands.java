@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "check",
-        description = "Tries what a cluster can do.",
+        description = "Runs load tests against a cluster.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {CheckCommands.Perf.class, CheckCommands.Datascale.class})
 final class CheckCommands extends CommandGroup {
@@ -50,13 +50,13 @@ final class CheckCommands extends CommandGroup {
             "xl", new Load(15_000, 1000, 3_000_000));
 
     private abstract static class Check extends ClientCommand {
-        @Option(names = "--load", description = "s, m, l or xl (default s)")
+        @Option(names = "--load", description = "workload size: s, m, l or xl (default s)")
         String load = "s";
 
-        @Option(names = "--auto-compact", description = "forgets the history of the test afterwards")
+        @Option(names = "--auto-compact", description = "compacts the history after the test")
         boolean autoCompact;
 
-        @Option(names = "--auto-defrag", description = "gives its space back afterwards")
+        @Option(names = "--auto-defrag", description = "defragments after the test")
         boolean autoDefrag;
 
         final Load load() {
@@ -147,11 +147,11 @@ final class CheckCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "perf", description = "Puts keys at a given rate for a minute and judges how fast that went.")
+    @Command(name = "perf", description = "Writes keys at a fixed rate for a minute, and checks throughput and latency.")
     static final class Perf extends Check {
         private static final int SECONDS = 60;
 
-        @Option(names = "--prefix", description = "for the keys it writes")
+        @Option(names = "--prefix", description = "prefix of the test keys")
         String prefix = "/etcdctl-check-perf/";
 
         @Override
@@ -202,9 +202,9 @@ final class CheckCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "datascale", description = "Puts many keys and says how much memory the servers take for them.")
+    @Command(name = "datascale", description = "Writes many keys, and reports how much server memory they use.")
     static final class Datascale extends Check {
-        @Option(names = "--prefix", description = "for the keys it writes")
+        @Option(names = "--prefix", description = "prefix of the test keys")
         String prefix = "/etcdctl-check-datascale/";
 
         @Override
@@ -240,7 +240,7 @@ final class CheckCommands extends CommandGroup {
                         .filter(line -> line.startsWith("process_resident_memory_bytes "))
                         .mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
                         .findFirst()
-                        .orElseThrow(() -> CommandException.error(endpoint + "/metrics does not tell its memory"));
+                        .orElseThrow(() -> CommandException.error(endpoint + "/metrics has no process_resident_memory_bytes"));
             } catch (IOException e) {
                 throw CommandException.error("cannot read " + endpoint + "/metrics: " + e.getMessage());
             } catch (InterruptedException e) {

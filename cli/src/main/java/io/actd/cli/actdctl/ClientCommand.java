@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** A command: it asks the servers, and prints the answer in the requested format. */
+/** The base class of commands that call the servers and print the response in the requested format. */
 abstract class ClientCommand implements Callable<Integer> {
     private static final List<String> FORMATS = List.of("fields", "json", "protobuf", "simple", "table");
     private static final ByteString NEXT = ByteString.copyFrom(new byte[] {0});
@@ -49,7 +49,7 @@ abstract class ClientCommand implements Callable<Integer> {
             throw new CommandException(2, String.valueOf(e.getMessage()));
         } catch (UncheckedIOException e) {
             if (!CommandRunner.reason(e).equals("Broken pipe")) throw e;
-            return 0; // the reader of the output wants no more
+            return 0; // the reader has closed the pipe
         } finally {
             if (remote != null) remote.close();
         }
@@ -110,7 +110,9 @@ abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints an answer in the requested format; {@code fields} is null if the command does not support that format. */
+    /**
+     * Prints a response in the requested format; {@code fields} is null if the command does not support that format.
+     */
     final int show(Message answer, Runnable simple, @Nullable Runnable fields) {
         switch (format()) {
             case "simple" -> simple.run();
@@ -123,7 +125,7 @@ abstract class ClientCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Prints an answer that has only a header. */
+    /** Prints a response that has only a header. */
     final int done(Message answer, ResponseHeader header, String simple) {
         requireFormat("simple", "json", "protobuf", "fields");
         return show(answer, () -> line(simple), () -> fields(header));
@@ -163,7 +165,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
     // ---- input
 
-    /** The bytes of a word as the user typed it; keys need not be text. */
+    /** Returns the raw bytes of an argument; keys need not be text. */
     static ByteString bytes(String word) {
         return RawArguments.bytes(word);
     }
@@ -179,7 +181,7 @@ abstract class ClientCommand implements Callable<Integer> {
         return NEXT;
     }
 
-    /** Key and end of a range, from the words and flags of etcd's commands. */
+    /** A key range, derived from the positional arguments, {@code --prefix} and {@code --from-key}. */
     record Range(ByteString key, ByteString end) {
         static Range of(List<String> words, boolean prefix, boolean fromKey) {
             var key = bytes(words.getFirst());

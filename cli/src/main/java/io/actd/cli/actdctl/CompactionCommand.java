@@ -9,9 +9,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compaction",
         aliases = "compact",
-        description = "Forgets the history before a revision: compaction REVISION.")
+        description = "Discards the history before a revision: compaction REVISION.")
 final class CompactionCommand extends ClientCommand {
-    @Option(names = "--physical", description = "waits until the old rows are gone")
+    @Option(names = "--physical", description = "waits until the old revisions are physically removed")
     boolean physical;
 
     @Override

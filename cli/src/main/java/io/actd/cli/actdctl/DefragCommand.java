@@ -7,7 +7,7 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
-@Command(name = "defrag", description = "Gives the space of deleted rows back to the file system, on each server.")
+@Command(name = "defrag", description = "Returns unused storage space to the file system, on each endpoint.")
 final class DefragCommand extends PerEndpointCommand {
     @Override
     int run() {

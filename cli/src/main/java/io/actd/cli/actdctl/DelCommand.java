@@ -10,16 +10,16 @@ import picocli.CommandLine.Option;
 final class DelCommand extends ClientCommand {
     private static final long TIME_TO_THINK_MILLIS = 2000;
 
-    @Option(names = "--prefix", description = "all keys that begin so")
+    @Option(names = "--prefix", description = "selects all keys with this prefix")
     boolean prefix;
 
-    @Option(names = "--from-key", description = "all keys from there on")
+    @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
     boolean fromKey;
 
-    @Option(names = "--prev-kv", description = "prints what is deleted")
+    @Option(names = "--prev-kv", description = "prints the deleted key-values")
     boolean prevKv;
 
-    @Option(names = "--range", description = "a range is meant: does not wait for second thoughts")
+    @Option(names = "--range", description = "deletes a range without the 2-second delay")
     boolean range;
 
     DeleteRangeRequest request() {

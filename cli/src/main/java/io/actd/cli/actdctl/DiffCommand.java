@@ -19,18 +19,18 @@ import picocli.CommandLine.Option;
             "Example:",
             "  actdctl diff config/ --rev 120 --rev 150",
             "",
-            "Lines begin with - for what was, and + for what is."
+            "Old values are marked with -, new values with +."
         })
 final class DiffCommand extends ClientCommand {
     @Option(
             names = {"--rev", "--from", "--to"},
             paramLabel = "REVISION",
-            description = "the earlier revision, and then the later one (default: now)")
+            description = "the earlier revision, then the later one (default: current)")
     List<Long> revisions = List.of();
 
     @Override
     int run() {
-        requireWords(0, 1, "diff needs one argument at most: a prefix");
+        requireWords(0, 1, "diff takes at most one argument: a prefix");
         if (revisions.isEmpty()) throw bad("diff needs --rev: the earlier revision");
         requireFormat("simple");
         if (revisions.size() > 2) throw bad("diff compares two revisions");

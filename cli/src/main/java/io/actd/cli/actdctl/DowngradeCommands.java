@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "downgrade",
-        description = "Goes back to an earlier version of the cluster.",
+        description = "Downgrades the cluster version.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {DowngradeCommands.Validate.class, DowngradeCommands.Enable.class, DowngradeCommands.Cancel.class
         })
@@ -25,7 +25,7 @@ final class DowngradeCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "validate", description = "Asks whether it is possible: validate X.Y.")
+    @Command(name = "validate", description = "Checks whether a downgrade is possible: validate X.Y.")
     static final class Validate extends Step {
         @Override
         int run() {
@@ -33,7 +33,7 @@ final class DowngradeCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "enable", description = "Lets members of the earlier version in: enable X.Y.")
+    @Command(name = "enable", description = "Starts a downgrade, which admits members of the target version: enable X.Y.")
     static final class Enable extends Step {
         @Override
         int run() {
@@ -41,7 +41,7 @@ final class DowngradeCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "cancel", description = "Stays at the present version after all.")
+    @Command(name = "cancel", description = "Cancels a downgrade in progress.")
     static final class Cancel extends Step {
         @Override
         int run() {

@@ -12,13 +12,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "elect",
         description =
-                "Takes part in an election and leads until it is interrupted: elect NAME PROPOSAL. Or follows one: elect -l NAME.")
+                "Campaigns in an election and leads until interrupted: elect NAME PROPOSAL. Or observes it: elect -l NAME.")
 final class ElectCommand extends ClientCommand {
     private static final long TTL_SECONDS = 60;
 
     @Option(
             names = {"-l", "--listen"},
-            description = "prints who leads, each time it changes")
+            description = "observes the election and prints each new leader")
     boolean listen;
 
     @Override

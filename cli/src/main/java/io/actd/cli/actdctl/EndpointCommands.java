@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "endpoint",
-        description = "The servers themselves.",
+        description = "Inspects individual endpoints.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {EndpointCommands.Health.class, EndpointCommands.Status.class, EndpointCommands.HashKv.class})
 final class EndpointCommands extends CommandGroup {
-    @Command(name = "health", description = "Says whether each server can answer.")
+    @Command(name = "health", description = "Checks the health of each endpoint.")
     static final class Health extends PerEndpointCommand {
         private static final String DENIED = "etcdserver: permission denied";
 
@@ -92,7 +92,7 @@ final class EndpointCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "status", description = "Prints version, size, role and log position of each server.")
+    @Command(name = "status", description = "Prints the version, size, role and Raft indexes of each endpoint.")
     static final class Status extends PerEndpointCommand {
         private record Described(String endpoint, StatusResponse status) {}
 
@@ -192,11 +192,11 @@ final class EndpointCommands extends CommandGroup {
 
     @Command(
             name = "hashkv",
-            description = "Prints the hash of all keys of each server: equal on all members at one revision.")
+            description = "Prints the key-value hash of each endpoint. At the same revision, all members must agree.")
     static final class HashKv extends PerEndpointCommand {
         private record Hashed(String endpoint, HashKVResponse hash) {}
 
-        @Option(names = "--rev", description = "up to this revision")
+        @Option(names = "--rev", description = "last revision to hash (default: current)")
         long revision;
 
         @Override

@@ -36,65 +36,65 @@ final class GetCommand extends ClientCommand {
             "VERSION",
             SortTarget.VERSION);
 
-    @Option(names = "--consistency", description = "l: what everybody sees; s: what this server has (default l)")
+    @Option(names = "--consistency", description = "l for linearizable, s for serializable (default l)")
     String consistency = "l";
 
-    @Option(names = "--order", description = "ASCEND or DESCEND")
+    @Option(names = "--order", description = "sort order: ASCEND or DESCEND")
     String order = "";
 
-    @Option(names = "--sort-by", paramLabel = "<sort-by>", description = "CREATE, KEY, MODIFY, VALUE or VERSION")
+    @Option(names = "--sort-by", paramLabel = "<sort-by>", description = "sort target: CREATE, KEY, MODIFY, VALUE or VERSION")
     String sortBy = "";
 
-    @Option(names = "--limit", description = "at most so many")
+    @Option(names = "--limit", description = "maximum number of results")
     long limit;
 
-    @Option(names = "--prefix", description = "all keys that begin so")
+    @Option(names = "--prefix", description = "selects all keys with this prefix")
     boolean prefix;
 
-    @Option(names = "--from-key", description = "all keys from there on")
+    @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
     boolean fromKey;
 
-    @Option(names = "--rev", paramLabel = "<rev>", description = "as of this revision")
+    @Option(names = "--rev", paramLabel = "<rev>", description = "reads at this revision")
     long revision;
 
-    @Option(names = "--at", paramLabel = "TIME", description = "as of 10:42 or 2026-12-19T10:42; needs --backup")
+    @Option(names = "--at", paramLabel = "TIME", description = "reads at this time, e.g. 10:42 or 2026-12-19T10:42; requires --backup")
     String at = "";
 
     @Option(
             names = "--backup",
             paramLabel = "DIR",
-            description = "where \"backup run\" saves, which knows the time of revisions")
+            description = "directory of \"backup run\", used to map --at to a revision")
     @Nullable
     Path backup;
 
-    @Option(names = "--keys-only", description = "without values")
+    @Option(names = "--keys-only", description = "prints only keys")
     boolean keysOnly;
 
-    @Option(names = "--count-only", description = "how many; with -w fields")
+    @Option(names = "--count-only", description = "prints only the count; requires -w fields")
     boolean countOnly;
 
-    @Option(names = "--print-value-only", description = "without keys")
+    @Option(names = "--print-value-only", description = "prints only values")
     boolean valueOnly;
 
     @Option(
             names = "--min-create-rev",
             paramLabel = "<min-create-rev>",
-            description = "created at this revision or later")
+            description = "minimum create revision")
     long minCreate;
 
     @Option(
             names = "--max-create-rev",
             paramLabel = "<max-create-rev>",
-            description = "created at this revision or before")
+            description = "maximum create revision")
     long maxCreate;
 
-    @Option(names = "--min-mod-rev", paramLabel = "<min-mod-rev>", description = "changed at this revision or later")
+    @Option(names = "--min-mod-rev", paramLabel = "<min-mod-rev>", description = "minimum mod revision")
     long minMod;
 
-    @Option(names = "--max-mod-rev", paramLabel = "<max-mod-rev>", description = "changed at this revision or before")
+    @Option(names = "--max-mod-rev", paramLabel = "<max-mod-rev>", description = "maximum mod revision")
     long maxMod;
 
-    @Option(names = "--stream", description = "in parts, which saves the server memory")
+    @Option(names = "--stream", description = "streams the response in chunks, which saves server memory")
     boolean stream;
 
     RangeRequest request() {
@@ -136,7 +136,7 @@ final class GetCommand extends ClientCommand {
 
     private long revisionAt(Instant time) {
         if (backup == null) {
-            throw bad("servers do not know when a revision was made: name the directory of \"actdctl backup run\""
+            throw bad("servers do not record the time of revisions: specify the directory of \"actdctl backup run\""
                     + " with --backup, or use --rev");
         }
         try {
@@ -150,7 +150,7 @@ final class GetCommand extends ClientCommand {
         return switch (order.toUpperCase(Locale.ROOT)) {
             case "ASCEND" -> SortOrder.ASCEND;
             case "DESCEND" -> SortOrder.DESCEND;
-            // With a sort target but no order, the smallest comes first.
+            // With a sort target but no order, sort ascending.
             case "" -> sortBy.isEmpty() ? SortOrder.NONE : SortOrder.ASCEND;
             default -> throw new CommandException(CommandException.BAD_VALUE, "bad sort order " + order);
         };

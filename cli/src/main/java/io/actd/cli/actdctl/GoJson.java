@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Writes messages as etcdctl does with {@code -w json} (spec CT-5): field names from the .proto files, numbers as numbers, bytes
- * in base64, and no fields that are zero.
+ * Writes messages as etcdctl does with {@code -w json} (spec CT-5): field names from the .proto files, unquoted
+ * numbers, bytes in base64, and zero values omitted.
  */
 final class GoJson {
     private final boolean hexIds;
 
-    /** @param hexIds whether ids are written as hexadecimal text */
+    /**
+     * @param hexIds whether IDs are written as hexadecimal strings
+     */
     GoJson(boolean hexIds) {
         this.hexIds = hexIds;
     }
@@ -27,7 +29,7 @@ final class GoJson {
 
     String text(MessageOrBuilder message) {
         var fields = "{" + fields(message) + "}";
-        // In Go, a oneof field is a structure of its own.
+        // In Go, a oneof field is a nested struct.
         return message.getDescriptorForType().getName().equals("ResponseOp") ? "{\"Response\":" + fields + "}" : fields;
     }
 

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Writes and reads texts in the formats of Go, which scripts expect from etcdctl. */
+/** Formats and parses strings, numbers and durations as Go does, because scripts expect that from etcdctl. */
 final class GoText {
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^'\"\\s]\\S*");
     private static final Pattern DURATION_PART = Pattern.compile("([0-9]*\\.?[0-9]+)(h|ms|m|s|us|µs|ns)");
 
     private GoText() {}
 
-    /** Puts bytes in double quotes: printable text stays as it is, everything else is escaped. */
+    /** Quotes bytes like Go's {@code %q}: printable text is kept, everything else is escaped. */
     static String quoted(ByteString bytes) {
         var text = new StringBuilder("\"");
         for (int at = 0; at < bytes.size(); ) {
@@ -68,7 +68,7 @@ final class GoText {
         return text.toString();
     }
 
-    /** The words of a line, without their quotes. */
+    /** Splits a line into arguments and removes their quotes. */
     static List<String> words(String line) {
         var words = new ArrayList<String>();
         var matcher = WORD.matcher(line);

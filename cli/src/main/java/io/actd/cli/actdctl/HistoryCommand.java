@@ -11,10 +11,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "history",
         description =
-                "Prints the values a key had, the newest first, as far back as nothing is compacted: history KEY.",
+                "Prints the uncompacted versions of a key, newest first: history KEY.",
         footer = {"", "Example:", "  actdctl history greeting --limit 5"})
 final class HistoryCommand extends ClientCommand {
-    @Option(names = "--limit", description = "at most so many")
+    @Option(names = "--limit", description = "maximum number of results")
     long limit = Long.MAX_VALUE;
 
     @Override
@@ -32,8 +32,8 @@ final class HistoryCommand extends ClientCommand {
                 bytes(pair.getValue());
             }
             before = pair.getModRevision() - 1;
-            // Version 1 is the first value since the key was created.
-            // Earlier values were deleted, and no request finds when.
+            // Version 1 is the first value since the key was created. No range request can find the versions before a
+            // deletion.
             if (pair.getVersion() == 1) break;
         }
         return 0;

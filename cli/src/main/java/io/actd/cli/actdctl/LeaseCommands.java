@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "lease",
-        description = "Leases: keys that end when nobody renews them.",
+        description = "Manages leases, which delete their keys on expiry.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             LeaseCommands.Grant.class,
@@ -39,12 +39,12 @@ final class LeaseCommands extends CommandGroup {
                 word, 16, true, "bad lease ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
     }
 
-    /** Writes the header's fields among those of the answer: for leases, Go embeds the header. */
+    /** Inlines the header's fields: in lease responses, Go embeds the header. */
     private static String json(ResponseHeader header, String more) {
         return "{" + new GoJson(false).fields(header) + more + "}";
     }
 
-    @Command(name = "grant", description = "Makes a lease: grant SECONDS.")
+    @Command(name = "grant", description = "Creates a lease: grant SECONDS.")
     static final class Grant extends ClientCommand {
         @Override
         int run() {
@@ -71,7 +71,7 @@ final class LeaseCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke", description = "Ends a lease and deletes its keys: revoke ID.")
+    @Command(name = "revoke", description = "Revokes a lease and deletes its keys: revoke ID.")
     static final class Revoke extends ClientCommand {
         @Override
         int run() {
@@ -87,9 +87,9 @@ final class LeaseCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "timetolive", description = "Says how long a lease will live: timetolive ID.")
+    @Command(name = "timetolive", description = "Prints the remaining TTL of a lease: timetolive ID.")
     static final class TimeToLive extends ClientCommand {
-        @Option(names = "--keys", description = "also lists its keys")
+        @Option(names = "--keys", description = "also lists the attached keys")
         boolean keys;
 
         @Override
@@ -162,9 +162,9 @@ final class LeaseCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "keep-alive", description = "Renews a lease until it is interrupted: keep-alive ID.")
+    @Command(name = "keep-alive", description = "Keeps a lease alive until interrupted: keep-alive ID.")
     static final class KeepAlive extends ClientCommand {
-        @Option(names = "--once", description = "renews it once")
+        @Option(names = "--once", description = "sends a single keep-alive and exits")
         boolean once;
 
         @Override

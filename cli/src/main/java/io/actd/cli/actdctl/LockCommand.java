@@ -15,16 +15,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "lock",
         description = {
-            "Takes a lock and holds it: lock NAME [COMMAND...].",
+            "Acquires a named lock: lock NAME [COMMAND...].",
             "",
-            "It holds it until it is interrupted, or until COMMAND has ended, which finds ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
-                    + " environment; its exit status is that of the tool."
+            "Holds the lock until interrupted, or until COMMAND exits. COMMAND gets ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
+                    + " environment, and actdctl exits with its status."
         },
         footer = {"", "Example:", "  actdctl lock backup -- ./backup --all"})
 final class LockCommand extends ClientCommand {
     private static final int BY_SIGNAL = 128;
 
-    @Option(names = "--ttl", description = "seconds after which others get it if this tool is gone (default 10)")
+    @Option(names = "--ttl", description = "TTL of the lock's session, in seconds (default 10)")
     long ttlSeconds = 10;
 
     @Override
@@ -49,14 +49,17 @@ final class LockCommand extends ClientCommand {
         throw CommandException.error("session expired");
     }
 
-    /** Leaves the queue when the tool is interrupted. If it holds the lock or leads by then, the exit status is 0. */
+    /**
+     * Revokes the session when the process is interrupted. The exit status is 0 if the returned flag has been set by
+     * then.
+     */
     static AtomicBoolean leaveWhenInterrupted(Session session, RpcClient remote) {
         var held = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try (var own = new RpcClient(remote.settings())) {
                 session.closeBy(own);
             } catch (RuntimeException e) {
-                // others get the lock when the lease expires
+                // the lock is released when the lease expires
             }
             Runtime.getRuntime().halt(held.get() ? 0 : 1);
         }));

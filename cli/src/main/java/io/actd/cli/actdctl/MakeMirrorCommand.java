@@ -24,35 +24,35 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "make-mirror",
-        description = "Copies all keys to another cluster and goes on with every change: make-mirror ENDPOINT.",
+        description = "Copies all keys to another cluster, then mirrors every change: make-mirror ENDPOINT.",
         footer = {"", "Example:", "  actdctl make-mirror --prefix config/ 10.1.0.1:2379"})
 final class MakeMirrorCommand extends ClientCommand {
     private static final long TELL_MILLIS = 30_000;
 
-    @Option(names = "--prefix", description = "only keys that begin so")
+    @Option(names = "--prefix", description = "mirrors only keys with this prefix")
     String prefix = "";
 
-    @Option(names = "--rev", description = "copies no present keys, but all changes from this revision on")
+    @Option(names = "--rev", description = "skips the initial copy, and mirrors changes from this revision")
     long revision;
 
-    @Option(names = "--dest-prefix", description = "how they begin there, instead of --prefix")
+    @Option(names = "--dest-prefix", description = "replaces --prefix in the destination")
     String destPrefix = "";
 
-    @Option(names = "--no-dest-prefix", description = "leaves the prefix out there")
+    @Option(names = "--no-dest-prefix", description = "strips --prefix in the destination")
     boolean noDestPrefix;
 
-    @Option(names = "--max-txn-ops", description = "keys written at once (default 128)")
+    @Option(names = "--max-txn-ops", description = "maximum operations per transaction (default 128)")
     int maxOps = 128;
 
-    @Option(names = "--dest-cert", description = "the client's certificate there")
+    @Option(names = "--dest-cert", description = "client certificate for the destination")
     @Nullable
     Path destCert;
 
-    @Option(names = "--dest-key", description = "its key")
+    @Option(names = "--dest-key", description = "private key of the client certificate")
     @Nullable
     Path destKey;
 
-    @Option(names = "--dest-cacert", description = "authorities that sign the certificates there")
+    @Option(names = "--dest-cacert", description = "CA bundle for verifying the destination")
     @Nullable
     Path destCacert;
 
@@ -60,13 +60,13 @@ final class MakeMirrorCommand extends ClientCommand {
             names = "--dest-insecure-transport",
             defaultValue = "true",
             fallbackValue = "true",
-            description = "no TLS without a scheme (default true)")
+            description = "uses plaintext for a destination without a scheme (default true)")
     boolean destInsecure = true;
 
-    @Option(names = "--dest-user", description = "NAME[:PASSWORD] there")
+    @Option(names = "--dest-user", description = "NAME[:PASSWORD] for the destination")
     String destUser = "";
 
-    @Option(names = "--dest-password", description = "the password there, if not in --dest-user")
+    @Option(names = "--dest-password", description = "password for the destination, unless given in --dest-user")
     String destPassword = "";
 
     private final AtomicLong copied = new AtomicLong();
@@ -82,7 +82,7 @@ final class MakeMirrorCommand extends ClientCommand {
             long next = revision > 0 ? revision : copyAll(there) + 1;
             follow(there, next);
         }
-        throw CommandException.error("the watch ended");
+        throw CommandException.error("the watch was closed");
     }
 
     private RpcClient.Settings destination() {
@@ -110,7 +110,7 @@ final class MakeMirrorCommand extends ClientCommand {
                 flush();
             }
         } catch (InterruptedException e) {
-            // it is over
+            // the process is exiting
         }
     }
 

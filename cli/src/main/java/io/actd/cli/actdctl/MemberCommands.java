@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "member",
-        description = "Members of the cluster.",
+        description = "Manages cluster membership.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MemberCommands.All.class,
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 final class MemberCommands extends CommandGroup {
     private static final String[] COLUMNS = {"ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"};
 
-    /** An id in etcdctl's form: padded with spaces to 16 digits. */
+    /** Formats an ID as etcdctl does: padded with spaces to 16 digits. */
     private static String hex(long id) {
         return "%16s".formatted(Long.toHexString(id));
     }
@@ -41,7 +41,7 @@ final class MemberCommands extends CommandGroup {
 
     @Command(name = "list", description = "Lists all members.")
     static final class All extends ClientCommand {
-        @Option(names = "--consistency", description = "l: what everybody sees; s: what this server has (default l)")
+        @Option(names = "--consistency", description = "l for linearizable, s for serializable (default l)")
         String consistency = "l";
 
         @Override
@@ -90,13 +90,13 @@ final class MemberCommands extends CommandGroup {
 
     @Command(
             name = "add",
-            description = "Adds a member and prints what to start it with: add NAME --peer-urls URL,...",
+            description = "Adds a member and prints the settings to start it with: add NAME --peer-urls URL,...",
             footer = {"", "Example:", "  actdctl member add m4 --peer-urls http://10.0.0.4:2380 --learner"})
     static final class Add extends ClientCommand {
-        @Option(names = "--peer-urls", description = "where the others will reach it")
+        @Option(names = "--peer-urls", description = "peer URLs of the new member")
         String peerUrls = "";
 
-        @Option(names = "--learner", description = "does not vote until it is promoted")
+        @Option(names = "--learner", description = "adds a non-voting learner")
         boolean learner;
 
         @Override
@@ -130,7 +130,7 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Removes a member for ever: remove ID.")
+    @Command(name = "remove", description = "Removes a member permanently: remove ID.")
     static final class Remove extends ClientCommand {
         @Override
         int run() {
@@ -143,9 +143,9 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "update", description = "Says where a member is now: update ID --peer-urls URL,...")
+    @Command(name = "update", description = "Updates the peer URLs of a member: update ID --peer-urls URL,...")
     static final class Update extends ClientCommand {
-        @Option(names = "--peer-urls", description = "where the others reach it")
+        @Option(names = "--peer-urls", description = "new peer URLs")
         String peerUrls = "";
 
         @Override
@@ -160,7 +160,7 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "promote", description = "Lets a learner vote: promote ID.")
+    @Command(name = "promote", description = "Promotes a learner to a voting member: promote ID.")
     static final class Promote extends ClientCommand {
         @Override
         int run() {

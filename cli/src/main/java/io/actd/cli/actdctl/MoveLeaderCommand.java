@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "move-leader",
-        description = "Lets another member lead: move-leader ID. The leader must be among the endpoints.")
+        description = "Transfers leadership to another member: move-leader ID. The leader must be among the endpoints.")
 final class MoveLeaderCommand extends ClientCommand {
     @Override
     int run() {

@@ -3,7 +3,7 @@ package io.actd.cli.actdctl;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 
-@Command(name = "options", description = "Lists the flags that all commands know.")
+@Command(name = "options", description = "Lists the global flags.")
 final class OptionsCommand extends ClientCommand {
     @Override
     int run() {

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Asks the user for passwords. A script may write them to the standard input, one line for each question. */
+/** Prompts for passwords. Without a terminal, reads one line of standard input per prompt. */
 final class PasswordPrompt {
     private PasswordPrompt() {}
 
@@ -17,7 +17,7 @@ final class PasswordPrompt {
         return typed == null ? none() : new String(typed);
     }
 
-    /** Reads one line and no byte more, because another password may follow. */
+    /** Reads one line without buffering, because another password may follow. */
     private static String line() {
         var line = new ByteArrayOutputStream();
         try {
@@ -33,7 +33,7 @@ final class PasswordPrompt {
     }
 
     private static String none() {
-        throw CommandException.badArguments("a password is needed, and nobody is there to ask: use --password");
+        throw CommandException.badArguments("a password is required, but no input is available: use --password");
     }
 
     /** Asks for a new password twice. */

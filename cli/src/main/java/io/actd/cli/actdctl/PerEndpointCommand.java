@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** A command that asks one server after another. */
+/** The base class of commands that call each endpoint in turn. */
 abstract class PerEndpointCommand extends ClientCommand {
-    @Option(names = "--cluster", description = "asks all members the first endpoint knows")
+    @Option(names = "--cluster", description = "uses the endpoints of all cluster members")
     boolean cluster;
 
-    /** A server by its name on the command line, with a connection that the caller closes. */
+    /** An endpoint as the user wrote it, with a client that the caller must close. */
     record Server(String name, RpcClient remote) {}
 
     final List<Server> servers() {

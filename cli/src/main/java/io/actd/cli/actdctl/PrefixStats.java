@@ -8,13 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts keys, bytes and writes for each prefix. For one thread. */
+/** Counts keys, bytes and writes per prefix. Not thread-safe. */
 final class PrefixStats {
     private static final int MOST = 10_000;
     /** Counts keys without {@code /}, and those of new prefixes when there are too many. */
     private static final ByteString OTHERS = ByteString.EMPTY;
 
-    /** The numbers of one prefix; bytes are those of keys and values. */
+    /** The counters of one prefix; bytes include keys and values. */
     static final class Count {
         final ByteString prefix;
         long keys;
@@ -32,8 +32,8 @@ final class PrefixStats {
     private final Map<ByteString, Count> counts = new HashMap<>();
 
     /**
-     * @param given length of the prefix that all keys have
-     * @param depth number of further parts in a prefix, each ended by {@code /}
+     * @param given the length of the prefix that all keys share
+     * @param depth the number of further {@code /}-terminated segments per prefix
      */
     PrefixStats(int given, int depth) {
         this.given = given;
@@ -43,7 +43,7 @@ final class PrefixStats {
     private Count count(ByteString key) {
         int end = 0;
         int parts = 0;
-        // A slash at the very beginning ends no part.
+        // A leading slash does not end a segment.
         for (int at = Math.max(1, given); at < key.size() && parts < depth; at++) {
             if (key.byteAt(at) != '/') continue;
             end = at + 1;
@@ -66,7 +66,7 @@ final class PrefixStats {
         count.bytes += bytes(pair);
     }
 
-    /** Counts a change, which must contain the key as it was before. */
+    /** Counts an event from a watch with {@code prev_kv}. */
     void add(Event change) {
         var count = count(change.getKv().getKey());
         count.writes++;
@@ -89,7 +89,7 @@ final class PrefixStats {
                 .toList();
     }
 
-    /** Sets the numbers of writes to zero. */
+    /** Resets the write counters. */
     void forgetWrites() {
         for (var count : counts.values()) {
             count.writes = 0;

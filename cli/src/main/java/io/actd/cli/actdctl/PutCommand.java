@@ -12,20 +12,20 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "put",
-        description = "Puts a key: put KEY VALUE. Without a value it reads one from standard input.",
+        description = "Puts a key: put KEY VALUE. Reads the value from standard input if it is omitted.",
         footer = {"", "Examples:", "  actdctl put greeting hello", "  actdctl put config < config.json"})
 final class PutCommand extends ClientCommand {
 
-    @Option(names = "--lease", description = "the key ends with this lease (hexadecimal)")
+    @Option(names = "--lease", description = "ID of the lease to attach, in hexadecimal")
     String lease = "0";
 
-    @Option(names = "--prev-kv", description = "prints what was there before")
+    @Option(names = "--prev-kv", description = "prints the previous key-value")
     boolean prevKv;
 
-    @Option(names = "--ignore-value", description = "keeps the value")
+    @Option(names = "--ignore-value", description = "keeps the current value")
     boolean ignoreValue;
 
-    @Option(names = "--ignore-lease", description = "keeps the lease")
+    @Option(names = "--ignore-lease", description = "keeps the current lease")
     boolean ignoreLease;
 
     PutRequest request(boolean mayRead) {

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 
 /**
- * The words of the command line with exactly the bytes that the shell gave. Java decodes them by the locale: without a locale, as
- * in many containers, it loses all letters beyond ASCII, and it always loses bytes that are not text. Here, a word that is not
- * UTF-8 keeps each such byte as a lone surrogate.
+ * Recovers the exact bytes of command-line arguments. Java decodes arguments by the locale: without one, as in many
+ * containers, it loses all non-ASCII characters, and it always loses binary data. In an argument that is not UTF-8,
+ * this class represents each non-ASCII byte as a lone surrogate.
  */
 final class RawArguments {
     private static final char BYTE = 0xdc00;
 
     private RawArguments() {}
 
-    /** The same words; if some may be damaged, they are read again from {@code /proc}. */
+    /** Returns the arguments, reread from {@code /proc} if decoding may have corrupted any. */
     static String[] given(String[] args) {
         for (var arg : args) {
             if (arg.chars().anyMatch(c -> c > 0x7f || c == '?')) return reread(args);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "role",
-        description = "Roles, and what they permit.",
+        description = "Manages roles and their permissions.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RoleCommands.Add.class,
@@ -88,7 +88,7 @@ final class RoleCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "get", description = "Prints what a role permits: get NAME.")
+    @Command(name = "get", description = "Prints the permissions of a role: get NAME.")
     static final class Get extends ClientCommand {
         @Override
         int run() {
@@ -125,16 +125,16 @@ final class RoleCommands extends CommandGroup {
 
     @Command(
             name = "grant-permission",
-            description = "Permits something: grant-permission ROLE read|write|readwrite KEY [END].",
+            description = "Grants a permission to a role: grant-permission ROLE read|write|readwrite KEY [END].",
             footer = {"", "Example:", "  actdctl role grant-permission reader read config/ --prefix"})
     static final class GrantPermission extends ClientCommand {
         private static final Map<String, Permission.Type> TYPES = Map.of(
                 "read", Permission.Type.READ, "write", Permission.Type.WRITE, "readwrite", Permission.Type.READWRITE);
 
-        @Option(names = "--prefix", description = "all keys that begin so")
+        @Option(names = "--prefix", description = "selects all keys with this prefix")
         boolean prefix;
 
-        @Option(names = "--from-key", description = "all keys from there on")
+        @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
         boolean fromKey;
 
         @Override
@@ -156,12 +156,12 @@ final class RoleCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke-permission", description = "Takes a permission back: revoke-permission ROLE KEY [END].")
+    @Command(name = "revoke-permission", description = "Revokes a permission from a role: revoke-permission ROLE KEY [END].")
     static final class RevokePermission extends ClientCommand {
-        @Option(names = "--prefix", description = "all keys that begin so")
+        @Option(names = "--prefix", description = "selects all keys with this prefix")
         boolean prefix;
 
-        @Option(names = "--from-key", description = "all keys from there on")
+        @Option(names = "--from-key", description = "selects all keys greater than or equal to this key")
         boolean fromKey;
 
         @Override

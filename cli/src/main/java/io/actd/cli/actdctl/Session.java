@@ -15,7 +15,7 @@ import io.actd.protocol.api.RangeResponse;
 final class Session {
     private final RpcClient remote;
     private final long lease;
-    /** Renews the lease, and ends when the lease has ended. */
+    /** Keeps the lease alive; exits when the lease expires or the stream fails. */
     private final Thread renewing;
 
     Session(RpcClient remote, long ttlSeconds) {
@@ -38,7 +38,7 @@ final class Session {
                 Thread.sleep(Math.max(1, answer.getTTL() * 1000 / 3));
             }
         } catch (RuntimeException | InterruptedException e) {
-            // the lease is no longer renewed, so this thread ends
+            // the thread's exit signals the end of the session
         }
     }
 
@@ -54,7 +54,7 @@ final class Session {
         return response;
     }
 
-    /** Waits until the lease is no longer renewed. */
+    /** Blocks until the lease is no longer kept alive. */
     void awaitExpiry() {
         try {
             renewing.join();

@@ -23,13 +23,13 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "snapshot",
-        description = "Backups. \"actdutl snapshot\" looks at them and restores them.",
+        description = "Saves snapshots. Use \"actdutl snapshot\" to inspect and restore them.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = SnapshotCommands.Save.class)
 final class SnapshotCommands extends CommandGroup {
     @Command(
             name = "save",
-            description = "Writes all keys, leases and users of one server to a file: save FILE.",
+            description = "Saves a snapshot of one endpoint to a file: save FILE.",
             footer = {"", "Example:", "  actdctl --endpoints 10.0.0.1:2379 snapshot save backup.db"})
     static final class Save extends ClientCommand {
         private static final int NOT_SAVED = 5;
@@ -68,9 +68,9 @@ final class SnapshotCommands extends CommandGroup {
         }
 
         /**
-         * Saves and checks a snapshot, and returns the version of the store.
+         * Saves and verifies a snapshot, and returns its storage version.
          *
-         * @param nanos how long to wait for each part
+         * @param nanos the timeout for each chunk
          */
         static String save(RpcClient remote, Path part, long nanos) throws IOException {
             Files.deleteIfExists(part);
@@ -93,10 +93,10 @@ final class SnapshotCommands extends CommandGroup {
                     progress.add(bytes.length);
                 }
                 if (progress != null) progress.close();
-                // The last part is the checksum of all parts before.
+                // The last chunk is the checksum of all earlier ones.
                 if (!Arrays.equals(last, sha256.digest())) {
                     throw new IOException(
-                            "sha256 checksum not found [bytes: " + out.size() + "]: the snapshot is not whole");
+                            "sha256 checksum not found [bytes: " + out.size() + "]: the snapshot is incomplete");
                 }
                 out.force(true);
                 return version;

@@ -17,7 +17,7 @@ final class SrvDiscovery {
         var found = new ArrayList<String>();
         records("_etcd-client-ssl" + suffix + "._tcp." + domain, "https://", found);
         records("_etcd-client" + suffix + "._tcp." + domain, "http://", found);
-        if (found.isEmpty()) throw CommandException.badArguments("no SRV records of " + domain + " name any endpoint");
+        if (found.isEmpty()) throw CommandException.badArguments("no endpoints found in the SRV records of " + domain);
         return found;
     }
 

@@ -18,39 +18,39 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Shows live how many keys and bytes lie below which prefix, and where is written: top [PREFIX].",
+            "Shows live key counts, sizes and write rates by prefix: top [PREFIX].",
             "",
-            "It reads all keys once, and then follows the changes. Reads are not counted, for servers do not tell them."
+            "Reads all keys once, then watches for changes. Reads are not counted, because servers do not report them."
         },
         footer = {
             "",
             "Examples:",
             "  actdctl top                           # until Ctrl-C",
             "  actdctl top /registry/ --depth 1",
-            "  actdctl top --once -w json            # what takes the space"
+            "  actdctl top --once -w json            # space usage only"
         })
 final class TopCommand extends ClientCommand {
     private static final long PAGE_BYTES = 2 << 20;
     private static final long LARGEST_PAGE = 1000;
     private static final String CLEAR = "\u001b[H\u001b[J";
 
-    @Option(names = "--depth", description = "parts of a prefix, each ended by / (default ${DEFAULT-VALUE})")
+    @Option(names = "--depth", description = "number of /-terminated segments per prefix (default ${DEFAULT-VALUE})")
     int depth = 2;
 
-    @Option(names = "--rows", description = "at most so many prefixes (default ${DEFAULT-VALUE})")
+    @Option(names = "--rows", description = "maximum number of prefixes shown (default ${DEFAULT-VALUE})")
     int rows = 20;
 
-    @Option(names = "--interval", description = "default ${DEFAULT-VALUE}")
+    @Option(names = "--interval", description = "refresh interval (default ${DEFAULT-VALUE})")
     String interval = "1s";
 
-    @Option(names = "--once", description = "shows what is there, and ends")
+    @Option(names = "--once", description = "prints the current usage and exits")
     boolean once;
 
     private final boolean screen = Boolean.getBoolean("actd.screen");
 
     @Override
     int run() {
-        requireWords(0, 1, "top needs one argument at most: a prefix");
+        requireWords(0, 1, "top takes at most one argument: a prefix");
         requireFormat("simple", "json");
         var range = Range.of(words.isEmpty() ? List.of("") : words, true, false);
         int given = words.isEmpty() ? 0 : bytes(words.getFirst()).size();
@@ -67,7 +67,7 @@ final class TopCommand extends ClientCommand {
                 follow(remote, range, prefixes, revision);
             } catch (RpcException e) {
                 if (!begun || e.code() != RpcException.UNAVAILABLE) throw e;
-                complain(e.text() + "; trying again");
+                complain(e.text() + "; retrying");
             }
         }
     }
@@ -128,7 +128,9 @@ final class TopCommand extends ClientCommand {
         }
     }
 
-    /** @param seconds the time in which the writes came */
+    /**
+     * @param seconds the interval over which the writes were counted
+     */
     private void show(PrefixStats prefixes, long revision, double seconds) {
         var all = prefixes.sorted();
         double per = seconds > 0 ? 1 / seconds : 0;

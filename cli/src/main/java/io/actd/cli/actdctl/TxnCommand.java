@@ -24,13 +24,13 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "txn",
         description = {
-            "Does several things at once, if conditions hold. Reads from standard input, each part up to an empty line:"
-                    + " conditions, commands if all hold, commands if not."
+            "Runs a transaction. Reads three sections from standard input, each terminated by an empty line:"
+                    + " comparisons, success requests and failure requests."
         },
         footer = {
             "",
-            "Conditions compare version, create, mod, value or lease:  value(\"KEY\") = \"VALUE\"",
-            "Commands are get, put and del with their flags.",
+            "Comparisons test version, create, mod, value or lease:  value(\"KEY\") = \"VALUE\"",
+            "Requests are get, put and del with their flags.",
             "",
             "Example:",
             "  printf 'version(\"lock\") = \"0\"\\n\\nput lock mine\\n\\nget lock\\n\\n' | actdctl txn"
@@ -42,7 +42,7 @@ final class TxnCommand extends ClientCommand {
 
     @Option(
             names = {"-i", "--interactive"},
-            description = "says what it waits for")
+            description = "prompts for each section")
     boolean interactive;
 
     @Override
@@ -79,9 +79,9 @@ final class TxnCommand extends ClientCommand {
         var lines = new ArrayList<String>();
         try {
             for (var line = input.readLine(); line == null || !line.isBlank(); line = input.readLine()) {
-                // If the input is cut off, nothing may be done.
+                // Truncated input must not run a partial transaction.
                 if (line == null) {
-                    complain("the input ends too early: behind each of the three parts there is an empty line");
+                    complain("unexpected end of input: each of the three sections must end with an empty line");
                     throw new CommandException(BAD_INPUT, "EOF");
                 }
                 lines.add(line.strip());

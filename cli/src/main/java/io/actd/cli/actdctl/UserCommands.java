@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "user",
-        description = "Users.",
+        description = "Manages users.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             UserCommands.Add.class,
@@ -43,19 +43,19 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "add", description = "Adds a user: add NAME[:PASSWORD]. Asks for the password.")
+    @Command(name = "add", description = "Adds a user: add NAME[:PASSWORD]. Prompts for a missing password.")
     static final class Add extends ClientCommand {
-        @Option(names = "--new-user-password", description = "the password")
+        @Option(names = "--new-user-password", description = "password of the new user")
         String newPassword = "";
 
-        @Option(names = "--no-password", description = "logs in with a certificate only")
+        @Option(names = "--no-password", description = "creates a user that authenticates only by certificate")
         boolean noPassword;
 
         @Option(
                 names = "--interactive",
                 defaultValue = "true",
                 fallbackValue = "true",
-                description = "=false: reads it from standard input")
+                description = "prompts for the password; =false reads it from standard input")
         boolean interactive = true;
 
         @Override
@@ -95,7 +95,7 @@ final class UserCommands extends CommandGroup {
 
     @Command(name = "get", description = "Prints the roles of a user: get NAME.")
     static final class Get extends ClientCommand {
-        @Option(names = "--detail", description = "also what they permit")
+        @Option(names = "--detail", description = "also prints the permissions of each role")
         boolean detail;
 
         @Override
@@ -136,13 +136,13 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "passwd", description = "Gives a user another password: passwd NAME.")
+    @Command(name = "passwd", description = "Changes the password of a user: passwd NAME.")
     static final class Passwd extends ClientCommand {
         @Option(
                 names = "--interactive",
                 defaultValue = "true",
                 fallbackValue = "true",
-                description = "=false: reads it from standard input")
+                description = "prompts for the password; =false reads it from standard input")
         boolean interactive = true;
 
         @Override
@@ -156,7 +156,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "grant-role", description = "Gives a user a role: grant-role USER ROLE.")
+    @Command(name = "grant-role", description = "Grants a role to a user: grant-role USER ROLE.")
     static final class GrantRole extends ClientCommand {
         @Override
         int run() {
@@ -170,7 +170,7 @@ final class UserCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke-role", description = "Takes a role from a user: revoke-role USER ROLE.")
+    @Command(name = "revoke-role", description = "Revokes a role from a user: revoke-role USER ROLE.")
     static final class RevokeRole extends ClientCommand {
         @Override
         int run() {

@@ -29,9 +29,9 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "watch",
         description = {
-            "Prints every change of a key or a range of keys: watch KEY [END] [-- COMMAND...].",
+            "Watches a key or a range of keys: watch KEY [END] [-- COMMAND...].",
             "",
-            "It goes on when servers are restarted, and misses nothing. COMMAND is run for each change, which it finds in"
+            "Resumes without losing events when a server restarts. COMMAND runs for each event, which is passed in"
                     + " ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY, ETCD_WATCH_VALUE and ETCD_WATCH_REVISION."
         },
         footer = {"", "Example:", "  actdctl watch --prefix config/ -- ./reload"})
@@ -44,16 +44,16 @@ final class WatchCommand extends ClientCommand {
             description = "reads lines \"watch KEY...\" and \"progress\"")
     boolean interactive;
 
-    @Option(names = "--rev", description = "from this revision on")
+    @Option(names = "--rev", description = "revision to start watching from")
     long revision;
 
-    @Option(names = "--prefix", description = "all keys that begin so")
+    @Option(names = "--prefix", description = "selects all keys with this prefix")
     boolean prefix;
 
-    @Option(names = "--prev-kv", description = "also prints what was there before")
+    @Option(names = "--prev-kv", description = "also prints the previous key-value")
     boolean prevKv;
 
-    @Option(names = "--progress-notify", description = "also prints how far the server is")
+    @Option(names = "--progress-notify", description = "also prints progress notifications")
     boolean progressNotify;
 
     private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
@@ -93,7 +93,7 @@ final class WatchCommand extends ClientCommand {
         }
     }
 
-    /** Runs another watch, whose failure does not end the others. */
+    /** Runs an additional watch, whose failure does not affect the others. */
     private void watchAside(WatchCommand wanted) {
         try {
             watch(wanted);

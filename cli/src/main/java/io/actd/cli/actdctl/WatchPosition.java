@@ -4,28 +4,28 @@ import io.actd.protocol.api.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a watch with {@code fragment} has come. A watch can resume only at the start of a revision, so the events of an
- * interrupted revision come again and are dropped here. For one thread.
+ * Tracks the position of a watch with {@code fragment}. A watch can resume only at the start of a revision, so the
+ * events of an interrupted revision arrive again and are dropped here. Not thread-safe.
  */
 final class WatchPosition {
     /** The first revision that is not known to be complete; 0 for "from now on". */
     private long revision;
-    /** Events of that revision that were passed on. */
+    /** The number of events of that revision that were delivered. */
     private long passedOn;
-    /** Events of that revision that the current watch has sent. */
+    /** The number of events of that revision received on the current watch. */
     private long received;
 
     WatchPosition(long startRevision) {
         this.revision = startRevision;
     }
 
-    /** A new watch begins: returns its start revision. */
+    /** Returns the start revision for a new watch. */
     long resume() {
         received = 0;
         return revision;
     }
 
-    /** Returns the response without the events that came before; null if it had only such events. */
+    /** Returns the response without duplicate events; null if all were duplicates. */
     @Nullable
     WatchResponse advance(WatchResponse response) {
         if (response.getEventsCount() == 0) {

@@ -10,10 +10,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The tool for files of members and snapshots, as {@code etcdutl} (spec ctl.md §8). */
+/**
+ * The {@code actdutl} entry point: the counterpart of {@code etcdutl} for data directories and snapshots (spec ctl.md
+ * §8).
+ */
 @Command(
         name = "actdutl",
-        description = "Works on the files of members and snapshots, of actd and of etcd. No server is needed.",
+        description = "Offline tool for the data directories and snapshots of actd and etcd.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             OfflineSnapshotCommands.class,
@@ -34,7 +37,7 @@ public final class Actdutl implements Runnable {
             paramLabel = "FORMAT",
             defaultValue = "simple",
             scope = ScopeType.INHERIT,
-            description = "fields, json, simple or table (default ${DEFAULT-VALUE})")
+            description = "output format: fields, json, simple or table (default ${DEFAULT-VALUE})")
     String writeOut = "simple";
 
     @Option(
@@ -65,6 +68,7 @@ public final class Actdutl implements Runnable {
         };
     }
 
+    /** Runs one command and exits with etcdutl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
         System.exit(CommandRunner.run(new Actdutl(), args));
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks a whole backup: it adds the changes to the snapshots, and compares the resulting hashes with those that the server gave
- * for the same revisions. It keeps the keys in memory, but no values.
+ * Verifies a backup: replays the changes onto the snapshots, and compares the resulting hashes with those that the
+ * server reported for the same revisions. Keeps keys in memory, but no values.
  */
 final class BackupVerifier {
     private final Consumer<String> complaints;
@@ -27,7 +27,7 @@ final class BackupVerifier {
         this.complaints = complaints;
     }
 
-    /** Returns the report if the backup is good; else it fails. */
+    /** Returns a summary, or throws {@link CommandException} if the backup has problems. */
     String check(BackupDirectory backup) throws IOException {
         var all = backup.series();
         if (all.isEmpty()) throw CommandException.error(backup.path() + " holds no backup of \"actdctl backup run\"");
@@ -35,8 +35,8 @@ final class BackupVerifier {
         if (problems > 0) throw CommandException.error(problems + " problems in " + backup.path());
         if (snapshots == 0)
             throw CommandException.error(backup.path() + " has no snapshot yet: nothing can be restored");
-        return backup.path() + " is sound: " + snapshots + " snapshots, " + files + " files of changes; " + hashes
-                + " times the replay had the hash that the server told";
+        return backup.path() + " is valid: " + snapshots + " snapshots, " + files + " change files; " + hashes
+                + " replayed hashes match the server's";
     }
 
     private interface Part {
@@ -58,7 +58,7 @@ final class BackupVerifier {
             snapshots++;
             attempt(snapshot.path().toString(), () -> {
                 long revision = SnapshotVerifier.revision(snapshot.path());
-                if (revision != snapshot.revision()) throw new IOException("it holds revision " + revision);
+                if (revision != snapshot.revision()) throw new IOException("unexpected snapshot revision " + revision);
             });
         }
         files += series.changes().size();
@@ -82,8 +82,9 @@ final class BackupVerifier {
     }
 
     /**
-     * The snapshots to compare with the hash of revision {@code to}: all since the previous hash, that of revision {@code from}.
-     * Usually these are two. They are more if the server or the backup ended before the hash of a snapshot was saved.
+     * Returns the snapshots to check against the hash at revision {@code to}: all since the previous hash, at revision
+     * {@code from}. Usually there are two; more if the server or the recorder stopped before a snapshot's hash was
+     * saved.
      */
     private static List<SavedSnapshot> snapshotsBetween(BackupSeries series, long from, long to) {
         var first = series.snapshotBefore(Math.min(from, to));
@@ -94,20 +95,20 @@ final class BackupVerifier {
     }
 
     private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse told) throws IOException {
-        // For a revision it has compacted, the server's hash covers rows that the snapshot lacks.
+        // For a revision it has compacted, the server's hash covers records that the snapshot lacks.
         if (compacted(snapshot) > told.getCompactRevision()) return;
         long revision = told.getHashRevision();
         var replayed = RevisionRecords.hashKv(
                 rows -> play(series, snapshot, revision, rows), told.getCompactRevision(), revision);
         if (replayed.hash() != told.getHash()) {
-            throw new IOException("with the changes up to revision " + revision + " it has the hash "
+            throw new IOException("replaying up to revision " + revision + " gives the hash "
                     + Integer.toUnsignedString(replayed.hash()) + ", and the server had "
                     + Integer.toUnsignedString(told.getHash()));
         }
         hashes++;
     }
 
-    /** The revision up to which the snapshot is compacted; -1 if it never was. */
+    /** Returns the snapshot's compact revision; -1 if it was never compacted. */
     private static long compacted(SavedSnapshot snapshot) throws IOException {
         var revision = new long[] {-1};
         try (var store = StoreFile.open(snapshot.path())) {

@@ -17,11 +17,12 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Adds the changes of a backup between its snapshot and the wanted revision. The store gets the rows that the server had, is
- * compacted as the server was, and keeps the leases that living keys use. It needs as much memory as a member with these keys.
+ * Replays the changes of a backup from its snapshot up to the target revision. The store gets the same records as the
+ * server had, is compacted to the same revision, and keeps the leases of live keys. Needs as much memory as a member
+ * with these keys.
  */
 record ChangeReplayer(RestorePoint target) implements Restorer.Later {
-    /** For a lease that had ended before the backup could ask for its time to live. */
+    /** For a lease that expired or was revoked before the recorder could fetch its TTL. */
     private static final long UNKNOWN_TTL_SECONDS = 60;
 
     private static final long CACHE_BYTES = 1 << 20;
@@ -46,7 +47,7 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
         return ids;
     }
 
-    /** Returns the revision up to which the server had compacted by then. */
+    /** Writes the changes, and returns the server's compact revision at that point. */
     private long put(StoreBuilder store, long from) throws IOException {
         long compacted = 0;
         try (var changes = target.series().changesBehind(from);
@@ -88,7 +89,7 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
         if (flush != null) flush.run();
     }
 
-    /** Keeps a lease newer than the snapshot only if a key uses it: the backup does not know which leases have ended. */
+    /** Keeps a lease newer than the snapshot only if a key uses it: the backup does not record revocations. */
     private static void settleLeases(StoreBuilder store, Set<Long> ofSnapshot, Set<Long> used) {
         var ended = new WriteBatch();
         try (var rows = store.written().scan(Bucket.LEASE, new byte[0], null)) {

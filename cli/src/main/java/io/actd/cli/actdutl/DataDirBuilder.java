@@ -24,8 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a data directory. It has a temporary name in the same parent directory until it is complete and durable. If this is
- * closed before, nothing is left; the next attempt removes the files that a killed process has left.
+ * Builds a data directory under a temporary name, and renames it once it is complete and durable. Closing the builder
+ * earlier removes it. The next attempt removes any files that a killed process has left.
  */
 final class DataDirBuilder implements AutoCloseable {
     static final Environment ENVIRONMENT = new Environment(
@@ -53,9 +53,9 @@ final class DataDirBuilder implements AutoCloseable {
     }
 
     /**
-     * Begins a new directory; fails if {@code dataDir} has files already.
+     * Starts a new directory; fails if {@code dataDir} is not empty.
      *
-     * @param walDir the directory for the log; null if it belongs into the data directory
+     * @param walDir the WAL directory; null to put the WAL in the data directory
      */
     static DataDirBuilder begin(Path dataDir, @Nullable Path walDir) throws IOException {
         var disk = ENVIRONMENT.disk();
@@ -81,17 +81,17 @@ final class DataDirBuilder implements AutoCloseable {
     }
 
     /**
-     * The entries of a log that the store has not applied.
+     * The WAL entries that the store has not applied.
      *
      * @param hardState its commit index may be lower than the applied index
      */
     record Log(WalMetadata owner, HardState hardState, List<Entry> entries) {
-        /** The entries of {@code log} behind the applied index. */
+        /** Returns the entries of {@code log} after the applied index. */
         static Log behind(long appliedIndex, WalRecovery log) {
             long from = appliedIndex - log.snapshot().index();
             if (from < 0 || appliedIndex > log.lastIndex()) {
                 throw CommandException.error("the store ends at entry " + appliedIndex + " and the log goes from entry "
-                        + (log.snapshot().index() + 1) + " to " + log.lastIndex() + ": they do not belong together");
+                        + (log.snapshot().index() + 1) + " to " + log.lastIndex() + ": they do not match");
             }
             var rest = log.entries().subList((int) from, log.entries().size());
             return new Log(log.metadata(), log.hardState(), rest);
@@ -99,10 +99,10 @@ final class DataDirBuilder implements AutoCloseable {
     }
 
     /**
-     * Writes the log, makes everything durable, and gives the directory its final name.
+     * Writes the WAL, syncs everything, and renames the directory to its final name.
      *
      * @param mark the last entry that the store has applied
-     * @param history null if none is written: the first start finds it out, or etcd uses the directory
+     * @param history the cluster incarnation; null if the first start determines it, or the directory is for etcd
      */
     void finish(SnapshotMetadata mark, Log log, @Nullable Incarnation history) throws IOException {
         var disk = ENVIRONMENT.disk();
@@ -125,7 +125,7 @@ final class DataDirBuilder implements AutoCloseable {
         disk.syncDirectory(aside);
         disk.rename(aside, dataDir);
         disk.syncDirectory(dataDir.resolveSibling("."));
-        // If the process is killed between the two renames, no member starts with a store or log alone.
+        // If the process is killed between the two renames, no member starts with only a store or only a WAL.
         if (walDir != null) {
             disk.rename(newWal, walDir);
             disk.syncDirectory(walDir.resolveSibling("."));

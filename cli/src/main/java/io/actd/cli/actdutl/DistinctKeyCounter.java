@@ -1,6 +1,9 @@
 package io.actd.cli.actdutl;
 
-/** Counts different keys by their 64-bit hashes, with some 16 bytes for each key. A billion keys are still counted exactly. */
+/**
+ * Counts distinct keys by their 64-bit hashes, using 16 to 32 bytes per key. A collision is unlikely even among a
+ * billion keys.
+ */
 final class DistinctKeyCounter {
     private long[] slots = new long[1 << 10];
     private int size;
@@ -40,7 +43,7 @@ final class DistinctKeyCounter {
         if (slots[at] == 0) return;
         slots[at] = 0;
         size--;
-        // The hashes right behind may belong into the freed slot or nearer to it: puts each in again.
+        // Linear probing: reinsert the following run, which may have been displaced past the freed slot.
         for (int next = at + 1 & slots.length - 1; slots[next] != 0; next = next + 1 & slots.length - 1) {
             long moved = slots[next];
             slots[next] = 0;

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** Stands below a write buffer that is only read, and never flushed. */
+/** An empty, read-only backend for a write buffer that is never flushed. */
 final class EmptyBackend implements Backend, Backend.View {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {

@@ -15,9 +15,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "export",
         description = {
-            "Makes a data directory of etcd 3.7 from that of a stopped member of actd, which stays as it is.",
+            "Converts the data directory of a stopped actd member to a new one for etcd 3.7. The source is not modified.",
             "",
-            "The member stays who it is, with its cluster. Of a cluster stop and export every member, then start them all."
+            "The member and cluster IDs are preserved. To migrate a cluster, stop and export every member, then start them all."
         },
         footer = {"", "Example:", "  actdutl export /var/lib/actd --data-dir /var/lib/etcd"})
 final class ExportCommand implements Runnable {
@@ -25,15 +25,15 @@ final class ExportCommand implements Runnable {
     @Nullable
     CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "the data directory of actd")
+    @Parameters(paramLabel = "DIR", description = "the actd data directory")
     @Nullable
     Path from;
 
-    @Option(names = "--data-dir", paramLabel = "NEW", description = "the directory to make (default DIR.etcd)")
+    @Option(names = "--data-dir", paramLabel = "NEW", description = "the data directory to create (default DIR.etcd)")
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "where the log of actd lies, if elsewhere")
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "actd's WAL directory, if outside its data directory")
     @Nullable
     Path walDir;
 

@@ -16,7 +16,7 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a member of etcd from the files of a stopped member of actd, in the same way as {@link Importer}.
+ * Converts the files of a stopped actd member to an etcd data directory; the inverse of {@link Importer}.
  *
  * @param walDir null if it is within the data directory
  */
@@ -48,7 +48,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
                 && ConfChanges.isReplacement(entry.payload().bytes())) {
             throw CommandException.error(
                     "entry " + entry.index() + " of the log replaces a member whose disk was lost, which etcd"
-                            + " does not know: start the member once more, and stop it when that is done");
+                            + " does not support: restart the member, and stop it once the entry is applied");
         }
     }
 
@@ -56,10 +56,10 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
         try (var image = BoltSnapshot.of(engine);
                 var progress = new ProgressBar("exporting", image.sizeBytes());
                 var out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
-            // Leaves out the checksum at the end, which only snapshots have.
+            // Omits the trailing checksum, which only snapshots have.
             for (long left = image.sizeBytes(); left > 0; ) {
                 var part = image.next();
-                if (part == null) throw new IllegalStateException("the image ends early");
+                if (part == null) throw new IllegalStateException("the bbolt image is truncated");
                 for (var bytes = ByteBuffer.wrap(part.bytes()); bytes.hasRemaining(); ) out.write(bytes);
                 left = part.remainingBytes();
                 progress.add(part.bytes().length);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** {@code hashkv}. Unlike that of etcdutl it does not change the file (spec FM-78). */
+/** {@code hashkv}. Unlike etcdutl's, it does not modify the file (spec FM-78). */
 @Command(
         name = "hashkv",
         description = "Prints the hash of the keys in a snapshot, to compare with \"etcdctl endpoint hashkv\".")

@@ -15,31 +15,31 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Makes a data directory of actd from that of a member of etcd, which stays as it is.",
+            "Converts the data directory of an etcd member to a new one for actd. The source is not modified.",
             "",
-            "The member stays who it is, with its cluster. Of a cluster import every member, then start them all."
-                    + " etcd may still run if nobody writes meanwhile."
+            "The member and cluster IDs are preserved. To migrate a cluster, import every member, then start them all."
+                    + " etcd may keep running if there are no writes."
         },
         footer = {
             "",
             "Example:",
             "  actdutl import /var/lib/etcd --data-dir /var/lib/actd",
-            "  actd --name m1 --data-dir /var/lib/actd ...      # and the other flags etcd had"
+            "  actd --name m1 --data-dir /var/lib/actd ...      # plus etcd's other flags"
         })
 final class ImportCommand implements Runnable {
     @Spec
     @Nullable
     CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "the data directory of etcd")
+    @Parameters(paramLabel = "DIR", description = "the etcd data directory")
     @Nullable
     Path from;
 
-    @Option(names = "--data-dir", paramLabel = "NEW", description = "the directory to make (default DIR.actd)")
+    @Option(names = "--data-dir", paramLabel = "NEW", description = "the data directory to create (default DIR.actd)")
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "where etcd's log lies, if elsewhere")
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "etcd's WAL directory, if outside its data directory")
     @Nullable
     Path walDir;
 

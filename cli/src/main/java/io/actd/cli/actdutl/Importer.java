@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a member of actd from the files of a member of etcd: all rows of its store, and the entries of its log that the store has
- * not applied (spec FM-84). The files of etcd are neither locked nor changed.
+ * Converts the files of an etcd member to an actd data directory: all records of its store, and the WAL entries that
+ * the store has not applied (spec FM-84). etcd's files are neither locked nor modified.
  *
  * @param walDir null if it is within the data directory
  */
@@ -25,7 +25,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
     long into(Path target) throws IOException {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
         if (!Files.isDirectory(wal))
-            throw CommandException.error(wal + " is not there: " + dataDir + " is no data directory of etcd");
+            throw CommandException.error(wal + " does not exist: " + dataDir + " is not an etcd data directory");
         if (Files.isDirectory(dataDir.resolve("member/snap/db"))) {
             throw CommandException.error(dataDir + " is a data directory of actd: expected one of etcd");
         }
@@ -37,7 +37,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
                 mark = store.finish();
                 if (!etcd.file().isUnchanged()) throw written();
             }
-            // If etcd runs, its log may have grown since the first read. That does no harm.
+            // If etcd is running, its WAL may have grown since the first read, which is harmless.
             var log = log(wal);
             if (log.snapshot().index() > mark.index()) throw written();
             created.finish(mark, DataDirBuilder.Log.behind(mark.index(), log), null);
@@ -47,7 +47,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
 
     private CommandException written() {
         return CommandException.error(
-                dataDir + " was written to meanwhile: stop etcd, or those who write to it, and try again");
+                dataDir + " was modified during the import: stop etcd or its clients, and try again");
     }
 
     private static WalRecovery log(Path directory) {
@@ -58,7 +58,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
         }
     }
 
-    /** Usually {@code db}. If etcd ended while it replaced its store by the leader's, the leader's (spec FM-46). */
+    /** Returns {@code db}, or the leader's snapshot if etcd stopped while installing it (spec FM-46). */
     private Path store(WalRecovery log) throws IOException {
         var snap = dataDir.resolve("member").resolve("snap");
         var own = snap.resolve("db");

@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The members of a new cluster, as {@code --initial-cluster} names them. Every member computes the same ids (spec OP-38).
+ * The members of a new cluster, from {@code --initial-cluster}. Every member computes the same IDs (spec OP-38).
  *
- * @param self the id of the member with the name {@code --name}
- * @param members ascending by id
+ * @param self the ID of the member named by {@code --name}
+ * @param members sorted by ID
  */
 record InitialMembers(long self, long clusterId, List<Member> members) {
     static final long TERM = 1;
@@ -60,7 +60,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
                 members);
     }
 
-    /** Reads {@code name=url,name=url}; a name with several URLs comes several times. */
+    /** Parses {@code name=url,name=url}; a name is repeated for each of its URLs. */
     private static Map<String, List<String>> parsed(String initialCluster) {
         var urls = new TreeMap<String, List<String>>();
         for (var pair : initialCluster.split(",")) {
@@ -90,7 +90,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
         }
     }
 
-    /** These members, as a start compares them with its flags. */
+    /** Returns the marker that the first start compares with its flags. */
     MarkerFile.Members marker() {
         var urls = new TreeMap<String, List<String>>();
         members.forEach(member -> urls.put(member.getName(), member.getPeerURLsList()));
@@ -112,7 +112,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
             var change = Payload.of(ConfChanges.bootstrap(member));
             state.apply(new Entry(TERM, ++index, Entry.Type.CONF_CHANGE, change));
         }
-        state.beginFlush(); // adds the row with the applied index
+        state.beginFlush(); // adds the record with the applied index
         return buffer;
     }
 }

@@ -10,20 +10,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code migrate}: exists for scripts that call it before they change the version of etcd (spec ctl.md §8). */
-@Command(name = "migrate", description = "Does nothing: all versions of actd read the same files.")
+@Command(name = "migrate", description = "Has no effect: all versions of actd use the same storage format.")
 final class MigrateCommand implements Runnable {
-    /** The version of the rows that actd writes. */
+    /** The storage version that actd writes. */
     private static final String VERSION = "3.7";
 
     @Spec
     @Nullable
     CommandSpec spec;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the data directory of actd")
+    @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the actd data directory")
     @Nullable
     Path dataDir;
 
-    @Option(names = "--target-version", paramLabel = "X.Y", required = true, description = "the version wanted")
+    @Option(names = "--target-version", paramLabel = "X.Y", required = true, description = "the target storage version")
     String target = "";
 
     @Option(names = "--force", description = "has no effect")
@@ -37,7 +37,7 @@ final class MigrateCommand implements Runnable {
         }
         if (!target.equals(VERSION)) {
             throw CommandException.error(
-                    "the files of actd are the same in all its versions, and no etcd reads them: for etcd " + target
+                    "the files of actd are the same in all its versions, and etcd cannot read them: for etcd " + target
                             + " use \"actdutl export\", and then \"etcdutl migrate\"");
         }
         var err = Objects.requireNonNull(spec).commandLine().getErr();

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags of commands that make the first member of a new cluster (spec CT-30). */
+/** The flags of commands that restore a member of a new cluster (spec CT-30). */
 final class NewMemberOptions {
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "the directory to make (default NAME.etcd)")
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "the data directory to create (default NAME.etcd)")
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "where the log is to lie, if elsewhere")
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "the WAL directory to create, if outside the data directory")
     @Nullable
     Path walDir;
 
@@ -37,15 +37,15 @@ final class NewMemberOptions {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "adds N to the revision, so that no client meets a revision twice")
+            description = "adds N to the revision, so that clients never see a revision reused")
     long bumpRevision;
 
     @Option(
             names = "--mark-compacted",
-            description = "ends the watches of clients that knew the old revisions; goes with --bump-revision")
+            description = "marks the bumped revision as compacted, which cancels old watches; required with --bump-revision")
     boolean markCompacted;
 
-    /** Makes the member, and returns the text for the user. */
+    /** Creates the member's data directory, and returns a message for the user. */
     String restore(Path snapshot, boolean check, Restorer.Later later) throws IOException {
         if (bumpRevision < 0) throw CommandException.error("--bump-revision must not be negative");
         if (markCompacted != bumpRevision > 0) {

@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands on the directory that {@code actdctl backup run} writes. Both tools have them. */
+/** Commands on the directory that {@code actdctl backup run} writes. Both actdctl and actdutl offer them. */
 @Command(
         name = "backup",
-        description = "Looks at what \"actdctl backup run\" saved, and restores it.",
+        description = "Lists, verifies and restores the backups of \"actdctl backup run\".",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             OfflineBackupCommands.Restore.class,
@@ -46,13 +46,13 @@ public final class OfflineBackupCommands implements Runnable {
         line.usage(line.getOut());
     }
 
-    /** A command on a backup. */
+    /** The base class of commands that take a backup directory. */
     abstract static class OnBackup implements Runnable {
         @Spec
         @Nullable
         CommandSpec spec;
 
-        @Parameters(paramLabel = "DIR", description = "the backup")
+        @Parameters(paramLabel = "DIR", description = "the backup directory")
         @Nullable
         Path directory;
 
@@ -81,22 +81,22 @@ public final class OfflineBackupCommands implements Runnable {
         }
     }
 
-    /** {@code backup restore}. */
+    /** {@code backup restore}: creates a data directory from a snapshot and the changes after it. */
     @Command(
             name = "restore",
             description = {
-                "Makes a data directory of actd with the store as it was at one moment.",
+                "Creates an actd data directory from a backup, at a point in time.",
                 "",
-                "It begins a new cluster, as \"actdutl snapshot restore\" does."
+                "The member starts a new cluster, as with \"actdutl snapshot restore\"."
             },
             footer = {
                 "",
                 "Examples:",
-                "  actdutl backup restore /backup --data-dir m1.etcd               # the last change that was saved",
+                "  actdutl backup restore /backup --data-dir m1.etcd               # the latest saved revision",
                 "  actdutl backup restore /backup --data-dir m1.etcd --at 10:42"
             })
     public static final class Restore extends OnBackup {
-        @Option(names = "--at", paramLabel = "MOMENT", description = PointInTime.FORMS)
+        @Option(names = "--at", paramLabel = "POINT", description = PointInTime.FORMS)
         @Nullable
         String at;
 
@@ -110,13 +110,13 @@ public final class OfflineBackupCommands implements Runnable {
         }
     }
 
-    /** {@code backup verify}. */
+    /** {@code backup verify}: exits with status 1 if a file is corrupt or missing, or a hash differs. */
     @Command(
             name = "verify",
             description = {
-                "Reads all of a backup, plays it, and compares the hashes with those that the server told.",
+                "Replays a whole backup, and compares its hashes with those that the server reported.",
                 "",
-                "The backup may go on meanwhile."
+                "The backup may keep running."
             })
     public static final class Verify extends OnBackup {
         @Override
@@ -125,13 +125,13 @@ public final class OfflineBackupCommands implements Runnable {
         }
     }
 
-    /** {@code backup list}. */
-    @Command(name = "list", description = "Shows which moments can be restored.")
+    /** {@code backup list}: prints the restorable ranges, oldest first. */
+    @Command(name = "list", description = "Lists the points in time that can be restored.")
     public static final class Show extends OnBackup {
         /**
-         * Moments that can be restored: every moment from the first to the last, or only that of a snapshot.
+         * A restorable range: every revision from the first to the last, or a single snapshot.
          *
-         * @param bytes of its files
+         * @param bytes the total size of its files
          */
         private record Span(Instant from, Instant to, long firstRevision, long lastRevision, long bytes) {
             List<String> cells() {

@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "defrag",
         description = {
-            "Gives the space of deleted rows of a stopped member back to the file system.",
+            "Returns the unused storage space of a stopped member to the file system.",
             "",
-            "Of a running member \"actdctl defrag\" does the same, and clients need not wait."
+            "For a running member, use \"actdctl defrag\", which does not block clients."
         },
         footer = {"", "Example:", "  actdutl defrag --data-dir m1.etcd"})
 final class OfflineDefragCommand implements Runnable {
@@ -31,11 +31,11 @@ final class OfflineDefragCommand implements Runnable {
     @Nullable
     CommandSpec spec;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the data directory of actd")
+    @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the actd data directory")
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "where the log lies, if elsewhere")
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "the WAL directory, if outside the data directory")
     @Nullable
     Path walDir;
 

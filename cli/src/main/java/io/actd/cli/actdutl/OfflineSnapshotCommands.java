@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "snapshot",
-        description = "Looks at snapshots and restores them.",
+        description = "Inspects and restores snapshots.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {OfflineSnapshotCommands.Status.class, OfflineSnapshotCommands.Restore.class})
 final class OfflineSnapshotCommands implements Runnable {
@@ -41,7 +41,7 @@ final class OfflineSnapshotCommands implements Runnable {
 
     @Command(
             name = "status",
-            description = "Says what a snapshot holds: hash, revision, keys, size and version of the store.",
+            description = "Prints the hash, revision, key count, size and storage version of a snapshot.",
             footer = {"", "Example:", "  actdutl snapshot status backup.db -w table"})
     static final class Status implements Runnable {
         @ParentCommand
@@ -72,9 +72,9 @@ final class OfflineSnapshotCommands implements Runnable {
     @Command(
             name = "restore",
             description = {
-                "Makes a data directory of actd from a snapshot of etcd 3.4 to 3.7 or of actd.",
+                "Creates an actd data directory from a snapshot of etcd 3.4 to 3.7 or of actd.",
                 "",
-                "It begins a new cluster with the keys, leases, users and alarms of the snapshot. Restore one member,"
+                "The member starts a new cluster with the keys, leases, users and alarms of the snapshot. Restore one member,"
                         + " and start the others with empty directories and the same --initial-cluster; or restore each."
             },
             footer = {
@@ -97,7 +97,7 @@ final class OfflineSnapshotCommands implements Runnable {
 
         @Option(
                 names = "--skip-hash-check",
-                description = "takes a file without checksum, e.g. a copied member/snap/db")
+                description = "accepts a file without a valid checksum, e.g. a copied member/snap/db")
         boolean skipHashCheck;
 
         @Option(names = "--initial-memory-map-size", hidden = true, description = "for etcd only, has no effect")

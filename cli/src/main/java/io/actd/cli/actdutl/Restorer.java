@@ -20,8 +20,8 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a member of a new cluster from a snapshot. It keeps everything except the old members and the applied index of the old
- * log (spec FM-82).
+ * Creates a member of a new cluster from a snapshot. Keeps everything except the old membership and applied index (spec
+ * FM-82).
  *
  * @param check whether the snapshot must have a correct checksum
  * @param bumpRevision the number to add to the revision
@@ -44,12 +44,12 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
     long into(Path dataDir, @Nullable Path walDir) throws IOException {
         try (var target = DataDirBuilder.begin(dataDir, walDir);
                 var checker = Executors.newSingleThreadExecutor()) {
-            // Both take long, so the checksum is computed while the rows are copied.
+            // Both are slow, so the checksum is computed while the records are copied.
             var checked = checker.submit(() -> StoreFile.checked(file, check));
             try {
                 return into(target, checked);
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                // If the checksum is wrong as well, it is the cause: this throws that failure instead.
+                // A checksum mismatch is the more likely cause, so throw that instead if there is one.
                 result(checked);
                 throw e;
             }
@@ -92,7 +92,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
         }
     }
 
-    /** The revision that the store has at least reached, according to this row; 0 or less if the row has none. */
+    /** Returns the lower bound for the store's revision that this record implies; 0 or less if it implies none. */
     static long revision(Bucket bucket, byte[] key, byte[] value) {
         if (bucket == Bucket.KEY) return RevisionRecords.main(key);
         return bucket == Bucket.META ? RevisionRecords.compactedRevision(key, value) : 0;
@@ -112,7 +112,10 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
         }
     }
 
-    /** A history of its own for each snapshot and revision: members with different histories refuse each other's messages. */
+    /**
+     * Derives a distinct incarnation for each snapshot and revision: members of different incarnations reject each
+     * other's messages.
+     */
     private Incarnation history(byte[] sha256, long revision) {
         long snapshot = ByteBuffer.wrap(sha256).getLong();
         return new Incarnation(

@@ -3,14 +3,14 @@ package io.actd.cli.actdutl;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Checks snapshots by reading them to their end. */
+/** Verifies snapshots by reading them completely. */
 public final class SnapshotVerifier {
     private SnapshotVerifier() {}
 
     /**
-     * Checks the checksum and every page, and returns the revision of the store.
+     * Verifies the checksum and every page, and returns the snapshot's revision.
      *
-     * @throws IOException or {@link io.actd.cli.common.CommandException} if the snapshot is damaged
+     * @throws IOException or {@link io.actd.cli.common.CommandException} if the snapshot is corrupt
      */
     public static long revision(Path snapshot) throws IOException {
         StoreFile.checked(snapshot, true);

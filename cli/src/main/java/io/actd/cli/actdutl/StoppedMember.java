@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a member of actd that does not run.
+ * The files of a stopped actd member.
  *
  * @param walDir null if it is within the data directory
  */
@@ -22,7 +22,7 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
     WalRecovery log() {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
         if (!Files.isDirectory(wal)) {
-            throw CommandException.error(wal + " is not there: " + dataDir + " is no data directory of actd");
+            throw CommandException.error(wal + " does not exist: " + dataDir + " is not an actd data directory");
         }
         if (Files.isRegularFile(dataDir.resolve("member").resolve("snap").resolve("db"))) {
             throw CommandException.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
@@ -42,7 +42,7 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
                     .openFor(log)
                     .backend();
         } catch (UncheckedIOException e) {
-            throw CommandException.error(e.getMessage() + ": if the member runs, stop it first, or use actdctl");
+            throw CommandException.error(e.getMessage() + ": if the member is running, stop it first, or use actdctl");
         }
     }
 }

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A new store of actd that is filled row by row. The rows with the applied index are written last, and synced together with all
- * rows before them.
+ * Fills a new actd store record by record. The applied index is written last, and synced together with all earlier
+ * records.
  */
 final class StoreBuilder implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
@@ -38,7 +38,7 @@ final class StoreBuilder implements AutoCloseable {
         if (batchBytes >= BATCH_BYTES) written();
     }
 
-    /** The store with all rows that were put so far, for reading and changing. */
+    /** Writes the pending batch, and returns the backend for direct access. */
     Backend written() {
         if (!batch.isEmpty()) engine.write(batch, false);
         batch = new WriteBatch();

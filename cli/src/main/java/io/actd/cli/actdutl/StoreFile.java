@@ -21,7 +21,7 @@ record StoreFile(BoltFile file) implements Closeable {
     private static final int SECTOR_BYTES = 512;
     private static final int READ_BYTES = 256 << 10;
 
-    /** Receives the rows in the order of the file. */
+    /** Receives records in file order. */
     @FunctionalInterface
     interface Rows {
         void row(Bucket bucket, byte[] key, byte[] value) throws IOException;
@@ -35,19 +35,19 @@ record StoreFile(BoltFile file) implements Closeable {
         if (!hasMeta) {
             file.close();
             throw CommandException.error(
-                    path + " is a file of bbolt, but no store of etcd: there is no bucket \"meta\"");
+                    path + " is a bbolt file, but not an etcd store: it has no bucket \"meta\"");
         }
         return new StoreFile(file);
     }
 
     private static void requireFile(Path path) {
         if (Files.isDirectory(path)) {
-            throw CommandException.error(path + " is a directory: name a snapshot, or the file member/snap/db of etcd");
+            throw CommandException.error(path + " is a directory: specify a snapshot, or the file member/snap/db of etcd");
         }
     }
 
     /**
-     * Computes the SHA-256 of a snapshot, and compares it with that at the file's end (spec FM-80).
+     * Returns the SHA-256 of a snapshot, after comparing it with the trailing checksum (spec FM-80).
      *
      * @param check false to accept a file with a wrong checksum or none
      */
@@ -57,7 +57,7 @@ record StoreFile(BoltFile file) implements Closeable {
             boolean signed = file.size() % SECTOR_BYTES == SHA256_BYTES;
             if (!signed && check) {
                 throw CommandException.error("snapshot missing hash but --skip-hash-check=false: " + path
-                        + " is cut off, or was copied from a data directory");
+                        + " is truncated, or was copied from a data directory");
             }
             long end = signed ? file.size() - SHA256_BYTES : file.size();
             var digest = MessageDigest.getInstance("SHA-256");
@@ -75,7 +75,7 @@ record StoreFile(BoltFile file) implements Closeable {
             while (expected.hasRemaining() && file.read(expected, end + expected.position()) >= 0) {}
             if (!Arrays.equals(expected.array(), sha256)) {
                 throw CommandException.error("expected sha256 " + text(expected.array()) + ", got " + text(sha256)
-                        + ": " + path + " is cut off or was changed");
+                        + ": " + path + " is truncated or corrupt");
             }
             return sha256;
         } catch (NoSuchAlgorithmException e) {
@@ -83,14 +83,14 @@ record StoreFile(BoltFile file) implements Closeable {
         }
     }
 
-    /** The bytes in the form in which Go prints them. */
+    /** Formats bytes as Go prints a byte slice. */
     private static String text(byte[] bytes) {
         var text = new StringBuilder("[");
         for (byte b : bytes) text.append(text.length() == 1 ? "" : " ").append(b & 0xff);
         return text.append(']').toString();
     }
 
-    /** Reads all rows of etcd's buckets, in order. */
+    /** Reads all records of etcd's buckets, in order. */
     void read(String progressLabel, Rows rows) throws IOException {
         try (var progress = new ProgressBar(progressLabel, file.sizeBytes())) {
             for (var bucket : Bucket.values()) {

@@ -3,12 +3,12 @@
  *
  * <pre>
  *   snapshot restore   snapshot of etcd or actd ──▶ data directory of a new cluster
- *   backup restore     snapshot and changes     ──▶ the same, as of any moment
+ *   backup restore     snapshot and changes     ──▶ the same, at any point in time
  *   import             data directory of etcd   ──▶ of actd      the member keeps its id
  *   export             data directory of actd   ──▶ of etcd      the same
  * </pre>
  *
- * Each command copies a store row by row, and writes a log that continues behind it ({@link io.actd.cli.actdutl.DataDirBuilder}).
+ * Each command copies a store record by record, and writes a WAL that continues after it ({@link io.actd.cli.actdutl.DataDirBuilder}).
  */
 @NullMarked
 package io.actd.cli.actdutl;

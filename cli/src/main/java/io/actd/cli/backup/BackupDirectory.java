@@ -35,10 +35,10 @@ public record BackupDirectory(Path path) {
             // this process holds the lock
         }
         file.close();
-        throw CommandException.error("another backup runs into " + path);
+        throw CommandException.error("another backup is writing to " + path);
     }
 
-    /** All series, the oldest first. */
+    /** Returns all series, oldest first. */
     public List<BackupSeries> series() throws IOException {
         if (!Files.isDirectory(path)) throw CommandException.error(path + ": no such directory");
         var all = new ArrayList<BackupSeries>();
@@ -66,7 +66,7 @@ public record BackupDirectory(Path path) {
         return new BackupSeries(directory, begun, snapshots, changes);
     }
 
-    /** The files of a directory, by name. The names of series begin with the time, so they come by time. */
+    /** Lists a directory sorted by name, which for series is chronological. */
     private static List<Path> list(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             return files.sorted(Comparator.comparing(file -> file.getFileName().toString()))
@@ -74,7 +74,7 @@ public record BackupDirectory(Path path) {
         }
     }
 
-    /** Begins a series. */
+    /** Creates the directory of a new, empty series. */
     public BackupSeries begin(Instant now) throws IOException {
         var begun = now.truncatedTo(ChronoUnit.SECONDS);
         while (Files.exists(path.resolve(TIME.format(begun)))) begun = begun.plusSeconds(1);
@@ -83,17 +83,17 @@ public record BackupDirectory(Path path) {
         return new BackupSeries(directory, begun, List.of(), List.of());
     }
 
-    /** Begins a file of changes. */
+    /** Creates a change file in the series. The caller must close the writer. */
     public static ChangeWriter changes(BackupSeries series, Instant now, long firstRevision) throws IOException {
         var time = now.truncatedTo(ChronoUnit.SECONDS);
         var same = "-r" + firstRevision + ".changes";
-        // If the server went away at once, a file without changes has this name already.
+        // If the server failed immediately, a file without changes already has this name.
         while (Files.exists(series.directory().resolve(TIME.format(time) + same))) time = time.plusSeconds(1);
         var part = series.directory().resolve(TIME.format(time) + same + ChangeFile.PART);
         return ChangeWriter.create(new ChangeFile(part, time, firstRevision, false));
     }
 
-    /** The file for a snapshot that is not complete yet. */
+    /** Returns the temporary path for a snapshot in progress. */
     public Path newSnapshot() {
         return path.resolve("snapshot" + ChangeFile.PART);
     }
@@ -105,7 +105,7 @@ public record BackupDirectory(Path path) {
         sync(series.directory());
     }
 
-    /** Finishes files that a killed process left unfinished. */
+    /** Recovers after a killed process: deletes its partial snapshot and finishes its change files. */
     public void finishLeft() throws IOException {
         Files.deleteIfExists(newSnapshot());
         for (var one : series()) {
@@ -115,7 +115,7 @@ public record BackupDirectory(Path path) {
         }
     }
 
-    /** Deletes files, and series that are empty then. */
+    /** Deletes the files, and any series that become empty. */
     public void delete(List<Path> files) throws IOException {
         for (var file : files) Files.deleteIfExists(file);
         for (var one : series()) {

@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history without gaps: no revision is missing between its files of changes.
+ * A gapless run of change files, with the snapshots taken during it.
  *
- * @param begun in whole seconds
- * @param snapshots ascending; no changes connect those before the first file of changes
- * @param changes ascending
+ * @param begun the start time, in whole seconds
+ * @param snapshots oldest first; those before the first change file can only be restored individually
+ * @param changes oldest first
  */
 public record BackupSeries(Path directory, Instant begun, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
-    /** The last snapshot of this revision or before; null if there is none. */
+    /** Returns the last snapshot at or before this revision, or null. */
     public @Nullable SavedSnapshot snapshotBefore(long revision) {
         return snapshots.stream()
                 .filter(snapshot -> snapshot.revision() <= revision)
@@ -27,21 +27,26 @@ public record BackupSeries(Path directory, Instant begun, List<SavedSnapshot> sn
         return !changes.isEmpty() && changes.getFirst().firstRevision() <= snapshot.revision() + 1;
     }
 
-    /** Reads the changes behind a revision, and some before it. Where changes are missing, the reader fails. */
+    /** Opens a reader for the changes after a revision; it may also return earlier ones. The reader fails at a gap. */
     public SeriesReader changesBehind(long revision) {
         int from = 0;
         while (from + 1 < changes.size() && changes.get(from + 1).firstRevision() <= revision + 1) from++;
         return new SeriesReader(changes.subList(from, changes.size()), revision);
     }
 
-    /** Reads all changes. They must go on from the last snapshot at least: those before it may have been deleted. */
+    /**
+     * Opens a reader for all changes. They must reach back to the last snapshot; earlier ones may have been deleted.
+     */
     public SeriesReader allChanges() {
         return new SeriesReader(
                 changes,
                 snapshots.isEmpty() ? Long.MAX_VALUE : snapshots.getLast().revision());
     }
 
-    /** Reads the last file of changes to its end; null if there is none. */
+    /**
+     * Reads the last change file to its end, and returns the reader, which the caller must close; null if there is no
+     * file.
+     */
     public @Nullable SeriesReader readLast() throws IOException {
         if (changes.isEmpty()) return null;
         var reader = new SeriesReader(changes.getLast());

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * All changes of some revisions.
+ * A file with all changes of a range of revisions.
  *
- * @param time when the file was begun, in whole seconds
- * @param firstRevision of its changes, if there are any
- * @param isFinished false while it is written, or if the writing process was killed
+ * @param time when the file was created, in whole seconds
+ * @param firstRevision the revision of its first change, if it has any
+ * @param isFinished false while it is being written, or if the writer was killed
  */
 public record ChangeFile(Path path, Instant time, long firstRevision, boolean isFinished) {
     static final String PART = ".part";

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a file of changes. If the file is not finished, an incomplete record at its end is ignored. For one thread. */
+/** Reads a change file. An incomplete record at the end of an unfinished file is ignored. Not thread-safe. */
 final class ChangeReader implements AutoCloseable {
     private final ChangeFile file;
     private final long fileBytes;
@@ -32,7 +32,7 @@ final class ChangeReader implements AutoCloseable {
             ended = true;
             if (file.isFinished()) {
                 close();
-                throw new IOException(file.path() + " is no file of changes, or of a later version");
+                throw new IOException(file.path() + " is not a change file, or has a newer format");
             }
         }
     }
@@ -41,18 +41,18 @@ final class ChangeReader implements AutoCloseable {
     @Nullable
     ChangeRecord next() throws IOException {
         if (ended) return null;
-        ended = true; // unless a whole record follows
+        ended = true; // unless a complete record follows
         try {
             var head = in.readNBytes(ChangeRecord.HEAD_BYTES);
-            if (head.length < ChangeRecord.HEAD_BYTES) return end("it is cut off");
+            if (head.length < ChangeRecord.HEAD_BYTES) return end("it is truncated");
             var numbers = ByteBuffer.wrap(head);
             int messageBytes = numbers.getInt();
             long recordBytes = (long) ChangeRecord.HEAD_BYTES + messageBytes + ChangeRecord.CHECKSUM_BYTES;
-            if (messageBytes < 0 || readBytes + recordBytes > fileBytes) return end("it is cut off or was changed");
+            if (messageBytes < 0 || readBytes + recordBytes > fileBytes) return end("it is truncated or corrupt");
             var message = in.readNBytes(messageBytes);
             crc.update(head);
             crc.update(message);
-            if (in.readInt() != (int) crc.getValue()) return end("it was changed");
+            if (in.readInt() != (int) crc.getValue()) return end("checksum mismatch");
             byte type = numbers.get();
             if (type == ChangeRecord.END) return null;
             readBytes += recordBytes;
@@ -64,16 +64,16 @@ final class ChangeReader implements AutoCloseable {
     }
 
     private @Nullable ChangeRecord end(String reason) throws IOException {
-        if (file.isFinished()) throw new IOException(file.path() + " is damaged at byte " + readBytes + ": " + reason);
+        if (file.isFinished()) throw new IOException(file.path() + " is corrupt at byte " + readBytes + ": " + reason);
         return null;
     }
 
-    /** The bytes up to the end of the last whole record; 0 if not even the file's head is there. */
+    /** The offset after the last complete record; 0 if even the file header is missing. */
     long readBytes() {
         return readBytes;
     }
 
-    /** The checksum of these bytes. It is not valid after a damaged record. */
+    /** The checksum of the bytes read. Invalid after a corrupt record. */
     CRC32C crc() {
         return crc;
     }

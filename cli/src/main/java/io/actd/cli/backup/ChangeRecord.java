@@ -8,9 +8,9 @@ import io.actd.protocol.api.WatchResponse;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An answer of the server, with the time at which it came.
+ * A server response with the time at which it was received.
  *
- * @param millis since 1970
+ * @param millis milliseconds since the epoch
  */
 public record ChangeRecord(long millis, Message message) {
     static final byte[] MAGIC = "actdchg1".getBytes(StandardCharsets.US_ASCII);
@@ -23,7 +23,7 @@ public record ChangeRecord(long millis, Message message) {
             case WatchResponse changes -> 1;
             case HashKVResponse hash -> 2;
             case LeaseTimeToLiveResponse lease -> 3;
-            default -> throw new IllegalArgumentException("not for backups: " + message.getClass());
+            default -> throw new IllegalArgumentException("unsupported message type: " + message.getClass());
         };
     }
 
@@ -32,7 +32,7 @@ public record ChangeRecord(long millis, Message message) {
             case 1 -> WatchResponse.parseFrom(message);
             case 2 -> HashKVResponse.parseFrom(message);
             case 3 -> LeaseTimeToLiveResponse.parseFrom(message);
-            default -> throw new InvalidProtocolBufferException("records of type " + type + " are of a later version");
+            default -> throw new InvalidProtocolBufferException("unknown record type " + type + ", from a newer version");
         };
     }
 }

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a file of changes. The file has a temporary name until it is finished and was read again to check it. If the process is
- * killed before, all records that were forced to disk can be read. For one thread.
+ * Writes a change file. The file has a temporary name until it has been finished and verified. If the process is killed
+ * earlier, all synced records remain readable. Not thread-safe.
  */
 public final class ChangeWriter implements AutoCloseable {
     private static final Set<StandardOpenOption> NEW = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
@@ -33,7 +33,9 @@ public final class ChangeWriter implements AutoCloseable {
         this.bytes = bytes;
     }
 
-    /** @param file not finished */
+    /**
+     * @param file an unfinished file
+     */
     static ChangeWriter create(ChangeFile file) throws IOException {
         var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         var writer = new ChangeWriter(file, FileChannel.open(file.path(), NEW, ownerOnly), new CRC32C(), 0);
@@ -92,6 +94,7 @@ public final class ChangeWriter implements AutoCloseable {
         bytes += length;
     }
 
+    /** Returns the current size of the file. */
     public long bytes() {
         return bytes;
     }
@@ -101,7 +104,7 @@ public final class ChangeWriter implements AutoCloseable {
         channel.force(false);
     }
 
-    /** Ends the file, reads it again to check it, and gives it its final name. */
+    /** Appends the end record, syncs and verifies the file, and renames it to its final name. */
     public void finish(long millis) throws IOException {
         append(ChangeRecord.END, millis, null);
         channel.force(true);

@@ -8,13 +8,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A moment that a backup can restore.
+ * A point in time that a backup can restore.
  *
- * @param snapshot to restore first
- * @param revision up to which changes are added to the snapshot
+ * @param snapshot the snapshot to restore first
+ * @param revision the revision up to which changes are replayed onto it
  */
 public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long revision) {
-    /** @param moment null for the last moment that was saved */
+    /**
+     * Finds the restore point for a revision or time.
+     *
+     * @param moment null for the latest saved revision
+     * @throws CommandException if the backup does not cover it
+     */
     public static RestorePoint of(BackupDirectory backup, @Nullable PointInTime moment) throws IOException {
         var all = backup.series();
         var found =
@@ -30,7 +35,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
         throw CommandException.error(
                 moment == null
                         ? backup.path() + " has no snapshot yet"
-                        : "that moment can not be brought back: \"backup list " + backup.path() + "\" shows which can");
+                        : "cannot restore that point in time: \"backup list " + backup.path() + "\" lists the available ones");
     }
 
     private static @Nullable RestorePoint last(List<BackupSeries> all) throws IOException {
@@ -48,7 +53,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
         }
     }
 
-    /** If several series have the revision, the latest series counts. */
+    /** If several series have the revision, the latest one wins. */
     private static @Nullable RestorePoint at(List<BackupSeries> all, long revision) throws IOException {
         for (var series : all.reversed()) {
             var found = within(series, revision);
@@ -82,7 +87,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
                 .toList();
         if (files.isEmpty()) {
             throw CommandException.error("changes of " + PointInTime.text(time)
-                    + " are not kept any more; the snapshots of " + series.directory() + " are");
+                    + " are no longer retained; use a snapshot of " + series.directory());
         }
         long revision = files.getLast().firstRevision() - 1;
         long lastMillis = 0;
@@ -94,8 +99,8 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
             }
         }
         if (files.size() < series.changes().size()) return revision;
-        throw CommandException.error("the backup knows nothing of " + PointInTime.text(time) + ": at "
+        throw CommandException.error("the backup does not cover " + PointInTime.text(time) + ": at "
                 + PointInTime.text(Instant.ofEpochMilli(lastMillis)) + ", with revision " + revision + ", it "
-                + "ended or was interrupted");
+                + "stopped or was interrupted");
     }
 }

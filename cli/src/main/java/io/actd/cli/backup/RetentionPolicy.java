@@ -15,16 +15,20 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The rule for what a backup keeps: every change of the last hours, and the last snapshot of each of some days and weeks.
+ * What a backup retains: all recent changes, plus daily and weekly snapshots.
  *
- * @param hours for which every moment can be restored
- * @param days number of days with snapshots; the last snapshot of each is kept
- * @param weeks number of weeks with snapshots; the last snapshot of each is kept
+ * @param hours the period within which every revision can be restored
+ * @param days the number of days whose last snapshot is kept
+ * @param weeks the number of weeks whose last snapshot is kept
  */
 public record RetentionPolicy(int hours, int days, int weeks) {
     private static final Pattern RULE = Pattern.compile("([0-9]{1,6})([hdw])");
 
-    /** Reads e.g. {@code 24h,7d,4w}. */
+    /**
+     * Parses a policy such as {@code 24h,7d,4w}.
+     *
+     * @throws CommandException if it is malformed
+     */
     public static RetentionPolicy parse(String text) {
         int[] counts = new int[3];
         for (var part : text.split(",")) {
@@ -62,7 +66,7 @@ public record RetentionPolicy(int hours, int days, int weeks) {
         return unneeded;
     }
 
-    /** The last snapshot before that time, later ones, and all changes since then. */
+    /** Keeps the last snapshot before that time, all later ones, and all changes since that snapshot. */
     private static void keepSince(BackupSeries series, Instant from, Set<Path> needed) {
         var snapshots = series.snapshots();
         int first = 0;

@@ -6,15 +6,16 @@ import java.io.IOException;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the answers of a watch of all keys. It numbers the changes within each revision, and notices missing revisions. */
+/** Tracks the responses of a watch on all keys: assigns sub-revisions to events, and detects missing revisions. */
 public final class RevisionTracker {
-    /** Takes a change and its place within its revision, from 0 on. */
+    /** Receives the events of a watch. */
     @FunctionalInterface
     public interface Changes {
+        /** Receives an event and its zero-based position within its revision. */
         void change(Event event, int sub) throws IOException;
     }
 
-    /** The watch left out a revision. That must not happen, because every revision has changes. */
+    /** Thrown if the watch skipped a revision, which is an error because every revision has events. */
     public static final class Missing extends IOException {
         @Serial
         private static final long serialVersionUID = 1L;
@@ -25,24 +26,28 @@ public final class RevisionTracker {
     }
 
     private long whole;
-    /** The revision of which only a part has come; equal to {@link #whole} if there is none. */
+    /** The partially received revision; equal to {@link #whole} if there is none. */
     private long partial;
 
     private int nextSub;
-    /** How many changes of revision {@code whole + 1} were passed on, also those of an earlier watch. */
+    /** The number of events of revision {@code whole + 1} already delivered, including by an earlier watch. */
     private int passedOn;
 
     private @Nullable Event last;
 
-    /** @param whole the last revision that is already complete */
+    /** Creates a tracker that expects the revision after {@code whole}. */
     public RevisionTracker(long whole) {
         this.whole = whole;
         this.partial = whole;
     }
 
-    /** Gives each new change of the answer to {@code changes}, once, even if a watch was interrupted within its revision. */
+    /**
+     * Delivers each new event of the response exactly once, even if a watch was interrupted within its revision.
+     *
+     * @throws Missing if a revision was skipped
+     */
     public void add(WatchResponse answer, Changes changes) throws IOException {
-        if (answer.getCanceled()) return; // of the other watch, which only asks for the compacted revision
+        if (answer.getCanceled()) return; // from the watch that only fetches the compact revision
         if (answer.getCreated()) partial = whole; // a new watch sends an incomplete revision again
         for (var event : answer.getEventsList()) {
             long revision = event.getKv().getModRevision();
@@ -66,12 +71,12 @@ public final class RevisionTracker {
         passedOn = 0;
     }
 
-    /** The last complete revision: all changes up to it have come. */
+    /** Returns the last revision whose events have all been received. */
     public long whole() {
         return whole;
     }
 
-    /** The last change of revision {@link #whole}; null if it has not come. */
+    /** Returns the last event of revision {@link #whole}; null if it was not received. */
     public @Nullable Event lastChange() {
         return last != null && last.getKv().getModRevision() == whole ? last : null;
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads files of changes one after another, with one record in memory. For one thread. */
+/** Reads consecutive change files, holding one record in memory. Not thread-safe. */
 public final class SeriesReader implements AutoCloseable {
     private final List<ChangeFile> files;
     private final RevisionTracker revisions;
@@ -16,8 +16,8 @@ public final class SeriesReader implements AutoCloseable {
     private long clusterId;
 
     /**
-     * @param files that belong together, at least one
-     * @param before a revision; it is an error if changes behind it are missing
+     * @param files consecutive files, at least one
+     * @param before the revision after which missing changes are an error
      */
     SeriesReader(List<ChangeFile> files, long before) {
         this.files = files;
@@ -28,7 +28,7 @@ public final class SeriesReader implements AutoCloseable {
         this(List.of(file), Long.MAX_VALUE);
     }
 
-    /** Reads the next record, and gives its changes to {@code changes}; false after the last record. */
+    /** Reads the next record, and delivers its events to {@code changes}. Returns false after the last record. */
     public boolean next(RevisionTracker.Changes changes) throws IOException {
         while (true) {
             var next = file == null ? null : file.next();
@@ -66,7 +66,7 @@ public final class SeriesReader implements AutoCloseable {
         return record == null ? null : record.message();
     }
 
-    /** The time of the last record, in milliseconds since 1970; 0 if nothing was read. */
+    /** Returns the time of the last record, in milliseconds since the epoch; 0 if nothing was read. */
     public long millis() {
         return record == null ? 0 : record.millis();
     }
@@ -76,6 +76,7 @@ public final class SeriesReader implements AutoCloseable {
         return clusterId;
     }
 
+    /** Returns the tracker of the revisions read so far. */
     public RevisionTracker revisions() {
         return revisions;
     }

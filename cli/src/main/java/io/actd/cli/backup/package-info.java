@@ -10,14 +10,14 @@
  *
  *   changes = "actdchg1" record* end
  *   record  = bytes:u32 type:u8 millis:u64 message crc:u32
- *   end     = 0:u32 0:u8 millis:u64 crc:u32     nothing comes behind it
+ *   end     = 0:u32 0:u8 millis:u64 crc:u32     always the last record
  * </pre>
  *
- * Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time when it came, since 1970; it
+ * Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time of receipt, since the epoch; it
  * never decreases. {@code crc} is the CRC-32C of the whole file up to here without the other checksums, so it also shows that a
- * record is missing. Messages are answers of the server in etcd's API: type 1 is a {@code WatchResponse} of a watch of all keys,
+ * record is missing. Messages are server responses in etcd's API: type 1 is a {@code WatchResponse} of a watch of all keys,
  * 2 a {@code HashKVResponse} to compare with, 3 the {@code LeaseTimeToLiveResponse} of a lease that a later change uses. A file
- * begins with the answer that created the watch. A revision may come again; a revision of which a file has only a part does not
+ * begins with the response that created the watch. A revision may be repeated; a revision of which a file has only a part does not
  * count.
  */
 @NullMarked

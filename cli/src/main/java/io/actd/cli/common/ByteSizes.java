@@ -2,13 +2,13 @@ package io.actd.cli.common;
 
 import java.util.Locale;
 
-/** Numbers of bytes as etcd's tools print them: in steps of a thousand. */
+/** Formats byte counts as etcd's tools do, in decimal units. */
 public final class ByteSizes {
     private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
 
     private ByteSizes() {}
 
-    /** E.g. {@code 20 kB}, {@code 1.3 MB}. */
+    /** Returns the size with its unit, e.g. {@code 20 kB} or {@code 1.3 MB}. */
     public static String text(long bytes) {
         if (bytes < 10) return bytes + " B";
         int unit = (int) Math.floor(Math.log10((double) bytes) / 3);

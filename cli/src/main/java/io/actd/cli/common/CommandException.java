@@ -2,12 +2,14 @@ package io.actd.cli.common;
 
 import java.io.Serial;
 
-/** Ends the tool with {@code Error: TEXT} on standard error and the exit status of etcd's tools (spec ctl.md §1.2). */
+/**
+ * Makes the tool exit with {@code Error: TEXT} on standard error and an exit status of etcd's tools (spec ctl.md §1.2).
+ */
 public final class CommandException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** Something went wrong. */
+    /** A general failure. */
     public static final int ERROR = 1;
     /** An unknown value for a flag, or a format that the command does not support. */
     public static final int BAD_VALUE = 4;
@@ -16,19 +18,23 @@ public final class CommandException extends RuntimeException {
 
     private final int exitCode;
 
+    /** Creates an exception without a stack trace; {@code text} is printed after {@code Error:}. */
     public CommandException(int exitCode, String text) {
         super(text, null, false, false);
         this.exitCode = exitCode;
     }
 
+    /** Creates an exception with exit status {@link #ERROR}. */
     public static CommandException error(String text) {
         return new CommandException(ERROR, text);
     }
 
+    /** Creates an exception with exit status {@link #BAD_ARGUMENTS}. */
     public static CommandException badArguments(String text) {
         return new CommandException(BAD_ARGUMENTS, text);
     }
 
+    /** Returns the exit status of the process. */
     public int exitCode() {
         return exitCode;
     }

@@ -9,16 +9,23 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 
-/** The moment given with {@code --at}: a revision or a time. */
+/** The value of {@code --at}: a revision or a time. */
 public sealed interface PointInTime {
     /** The accepted forms, for the help of {@code --at}. */
     String FORMS = "a revision, or a time: 10:42, 2026-12-19T10:42:30, 2026-12-19T10:42Z";
 
+    /** A revision of the store. */
     record Revision(long revision) implements PointInTime {}
 
+    /** A wall-clock time, which a backup maps to a revision. */
     record Time(Instant time) implements PointInTime {}
 
-    /** Reads a revision or a time. A time of day means the last such time; a time without a zone is in this machine's zone. */
+    /**
+     * Parses a revision or a time. A time of day means its latest occurrence up to {@code now}, whose zone is the
+     * default.
+     *
+     * @throws CommandException if the text has none of the {@link #FORMS}
+     */
     static PointInTime parse(String text, ZonedDateTime now) {
         try {
             if (text.matches("[0-9]+")) return new Revision(Long.parseLong(text));
@@ -36,6 +43,7 @@ public sealed interface PointInTime {
         }
     }
 
+    /** Parses a revision or a time, relative to the current time in the system's zone. */
     static PointInTime parse(String text) {
         return parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
     }

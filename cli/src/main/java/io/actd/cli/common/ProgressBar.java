@@ -3,8 +3,8 @@ package io.actd.cli.common;
 import java.util.Locale;
 
 /**
- * Shows on a terminal the progress, rate and remaining time of work that takes longer than a second. Without a terminal it prints
- * nothing. For one thread.
+ * Shows the progress, rate and remaining time of work that takes longer than a second. Prints nothing without a
+ * terminal. Not thread-safe.
  */
 public final class ProgressBar implements AutoCloseable {
     private static final long SILENT_NANOS = 1_000_000_000;
@@ -18,7 +18,11 @@ public final class ProgressBar implements AutoCloseable {
     private long doneBytes;
     private boolean told;
 
-    /** @param totalBytes 0 if unknown */
+    /**
+     * Starts timing the work.
+     *
+     * @param totalBytes 0 if unknown
+     */
     public ProgressBar(String what, long totalBytes) {
         this.what = what;
         this.totalBytes = totalBytes;

@@ -11,11 +11,12 @@ import java.util.stream.IntStream;
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
+    /** Creates a table with these column headers, which are printed in upper case. */
     public Table(String... columns) {
         rows.add(List.of(columns).stream().map(c -> c.toUpperCase(Locale.ROOT)).toList());
     }
 
-    /** One cell for each column. */
+    /** Adds a row with one cell per column, and returns this table. */
     public Table row(String... cells) {
         rows.add(List.of(cells));
         return this;
@@ -46,7 +47,7 @@ public final class Table {
         return IntStream.range(0, columns).mapToObj(cell).collect(Collectors.joining(middle, left, right + "\n"));
     }
 
-    /** Centres the heads and aligns all other cells to the right. */
+    /** Centres headers and right-aligns all other cells. */
     private static String cell(String text, int width, boolean head) {
         int space = width - length(text);
         int before = head ? space / 2 : space;

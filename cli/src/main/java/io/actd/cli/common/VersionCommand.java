@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code version}: prints the version in the lines of etcd's tools, which scripts read. */
+/** {@code version}: prints the version in the format of etcd's tools, which scripts parse. */
 @Command(name = "version", description = "Prints the version.")
 public final class VersionCommand implements Runnable {
     @Spec

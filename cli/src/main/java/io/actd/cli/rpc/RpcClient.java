@@ -14,17 +14,20 @@ import java.util.List;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The servers of a tool: it uses the first that it can reach. For one thread; its streams may have others. */
+/**
+ * A blocking gRPC client that uses the first reachable endpoint. Calls throw {@link RpcException} on failure. Not
+ * thread-safe, but its streams may be used by other threads.
+ */
 public final class RpcClient implements AutoCloseable {
     private static final long PAUSE_MILLIS = 100;
 
     /**
-     * Addresses, time-outs and login.
+     * Endpoints, timeouts and credentials.
      *
-     * @param endpoints with a scheme
-     * @param callTimeout of calls with one answer; zero: none
-     * @param user empty for no login
-     * @param token used instead of a login; empty for none
+     * @param endpoints each with a scheme
+     * @param callTimeout for unary calls; zero for none
+     * @param user empty to skip authentication
+     * @param token used instead of user and password; empty for none
      */
     public record Settings(
             List<URI> endpoints,
@@ -34,19 +37,19 @@ public final class RpcClient implements AutoCloseable {
             String user,
             String password,
             String token) {
-        /** The same settings for one server. */
+        /** Returns a copy with only this endpoint. */
         public Settings at(URI endpoint) {
             return new Settings(List.of(endpoint), trust, dialTimeout, callTimeout, user, password, token);
         }
 
-        /** The same settings, with the first endpoint moved to the end. */
+        /** Returns a copy with the first endpoint moved to the end. */
         public Settings rotated() {
             var others = new ArrayList<>(endpoints);
             Collections.rotate(others, -1);
             return new Settings(others, trust, dialTimeout, callTimeout, user, password, token);
         }
 
-        /** The same settings with another time-out for calls. */
+        /** Returns a copy with another call timeout. */
         public Settings within(Duration timeout) {
             return new Settings(endpoints, trust, dialTimeout, timeout, user, password, token);
         }
@@ -56,11 +59,13 @@ public final class RpcClient implements AutoCloseable {
     private @Nullable ManagedChannel channel;
     private @Nullable String token;
 
+    /** Creates a client that connects and authenticates on its first call. */
     public RpcClient(Settings settings) {
         this.settings = settings;
         this.token = settings.token.isEmpty() ? null : settings.token;
     }
 
+    /** Returns the settings, e.g. to open a second connection. */
     public Settings settings() {
         return settings;
     }
@@ -70,19 +75,19 @@ public final class RpcClient implements AutoCloseable {
         return call(method, request, settings.callTimeout);
     }
 
-    /** Calls a method with another time-out; zero: none. */
+    /** Calls a unary method with the given timeout; zero for none. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         try (var stream = open(method, timeout)) {
             stream.send(request, true);
             long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
             var answer = stream.next(nanos);
-            if (answer == null) throw new RpcException(RpcException.UNKNOWN, "no answer");
+            if (answer == null) throw new RpcException(RpcException.UNKNOWN, "no response");
             stream.next(nanos);
             return answer;
         }
     }
 
-    /** Sends all requests at once, and returns the answers in the order of the requests. */
+    /** Sends all requests concurrently, and returns the responses in request order. */
     public <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests) {
         var streams = new ArrayList<RpcStream<Q, R>>();
         var all = new ArrayList<R>();
@@ -103,9 +108,9 @@ public final class RpcClient implements AutoCloseable {
     }
 
     /**
-     * Begins a call with many answers or requests; {@link #close} ends it.
+     * Starts a streaming call without a deadline. The caller must close it.
      *
-     * @param headers names and values
+     * @param headers alternating names and values
      */
     public <Q, R> RpcStream<Q, R> stream(MethodDescriptor<Q, R> method, String... headers) {
         return open(method, Duration.ZERO, headers);
@@ -136,7 +141,7 @@ public final class RpcClient implements AutoCloseable {
         return known;
     }
 
-    /** Logs in. Like etcdctl, it ignores that a server has no authentication (spec CT-3). */
+    /** Authenticates. Like etcdctl, tolerates a server that has authentication disabled (spec CT-3). */
     private void login() {
         var who = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
@@ -146,7 +151,7 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
-    /** The user name or the password is wrong. */
+    /** Thrown if authentication fails, e.g. because of a wrong password. */
     public static final class LoginFailed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -156,9 +161,9 @@ public final class RpcClient implements AutoCloseable {
     }
 
     /**
-     * Connects to the first endpoint that answers; tries all of them again until the dial time-out, unless each one
-     * failed for a reason that stays, such as its certificate. Each attempt may take the whole time-out, so that a silent
-     * endpoint does not use up the time of the next.
+     * Connects to the first reachable endpoint. Retries all of them until the dial timeout, unless each has failed with
+     * a TLS error. Each attempt gets the full timeout, so that an unresponsive endpoint does not use up the time of the
+     * next.
      */
     private ManagedChannel connect() throws InterruptedException {
         long deadline = System.nanoTime() + settings.dialTimeout.toNanos();
@@ -167,7 +172,7 @@ public final class RpcClient implements AutoCloseable {
             boolean mayPass = false;
             for (var endpoint : settings.endpoints) {
                 try {
-                    // As with etcdctl, a slow server has the time of a call if there is no other one to try.
+                    // As with etcdctl, the last endpoint also gets the call timeout.
                     var extra = endpoint.equals(settings.endpoints.getLast()) ? settings.callTimeout : Duration.ZERO;
                     return Channels.connect(
                             endpoint,

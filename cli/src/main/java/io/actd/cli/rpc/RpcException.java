@@ -7,7 +7,7 @@ import java.net.ConnectException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A call that did not succeed, with the server's code and text. */
+/** A failed call, with its gRPC status code and description. */
 public final class RpcException extends RuntimeException {
     public static final int OK = 0;
     public static final int CANCELLED = 1;
@@ -20,6 +20,7 @@ public final class RpcException extends RuntimeException {
 
     private final int code;
 
+    /** Creates an exception, without a stack trace, for a failure detected by the client. */
     public RpcException(int code, String text) {
         this(code, text, null);
     }
@@ -45,19 +46,21 @@ public final class RpcException extends RuntimeException {
     private static String advice(Throwable cause) {
         var text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
         if (cause instanceof ConnectException)
-            return "nobody listens there; is the server running, and is --endpoints right?";
-        if (cause instanceof NotSslRecordException) return "the server does not speak TLS: use http://";
-        if (text.contains("PKIX")) return "its certificate is not trusted: name the authority with --cacert";
+            return "connection refused; is the server running, and is --endpoints right?";
+        if (cause instanceof NotSslRecordException) return "the server does not use TLS: use http://";
+        if (text.contains("PKIX")) return "its certificate is not trusted: specify the CA with --cacert";
         if (text.contains("certificate_required") || text.contains("bad_certificate")) {
-            return "the server wants a certificate: use --cert and --key";
+            return "the server requires a client certificate: use --cert and --key";
         }
         return text;
     }
 
+    /** Returns the numeric gRPC status code. */
     public int code() {
         return code;
     }
 
+    /** Returns the status description; never null. */
     public String text() {
         return String.valueOf(getMessage());
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One call: it sends requests, receives responses, and ends with a status. Any thread may send while one thread receives. */
+/** A blocking view of one gRPC call. Any thread may send while one thread receives. */
 public final class RpcStream<Q, R> implements AutoCloseable {
     /** A response, or the status of the call, which may be OK. */
     private record Received<R>(
@@ -52,7 +52,7 @@ public final class RpcStream<Q, R> implements AutoCloseable {
         call.request(1);
     }
 
-    /** Sends a request; {@code last} tells the server that no other follows. Does nothing after {@link #close}. */
+    /** Sends a request; {@code last} half-closes the call. Does nothing after {@link #close}. */
     public synchronized void send(Q request, boolean last) {
         if (cancelled) return;
         call.sendMessage(request);
@@ -78,7 +78,7 @@ public final class RpcStream<Q, R> implements AutoCloseable {
         throw status;
     }
 
-    /** Cancels the call if it has not ended. */
+    /** Cancels the call unless it has completed. */
     @Override
     public synchronized void close() {
         cancelled = true;

@@ -16,11 +16,11 @@ import java.security.Signature;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authorities that a client trusts, and its own certificate; files in PEM format.
+ * The CAs that a client trusts, and its certificate, as PEM files.
  *
- * @param authorities null for those of the JDK
- * @param certificate null for none; needs {@code key}
- * @param anybody whether every server is trusted, without checks
+ * @param authorities null for the JDK's trust store
+ * @param certificate null for none; requires {@code key}
+ * @param anybody whether to skip verification of servers
  */
 public record TlsOptions(
         @Nullable Path authorities,
@@ -42,7 +42,7 @@ public record TlsOptions(
                 builder.keyManager(own, chain);
             }
         } catch (GeneralSecurityException e) {
-            throw new IOException("certificates can not be used: " + e.getMessage(), e);
+            throw new IOException("cannot load certificates: " + e.getMessage(), e);
         }
         return builder.build();
     }

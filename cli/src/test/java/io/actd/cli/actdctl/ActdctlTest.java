@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cases that {@link RecordedCommandsTest} does not cover: long answers, files, and errors with advice. */
+/** Cases that {@link RecordedCommandsTest} does not cover: large responses, files, and errors with advice. */
 class ActdctlTest {
     private static Actd server;
     private static ActdctlRunner tool;
@@ -205,7 +205,7 @@ class ActdctlTest {
     void errors_sayWhatToTry() {
         var nobody = new ActdctlRunner("127.0.0.1:1").run("get", "a", "--dial-timeout", "200ms");
         assertEquals(1, nobody.exitCode());
-        assertTrue(nobody.err().contains("nobody listens there"), nobody.err());
+        assertTrue(nobody.err().contains("connection refused"), nobody.err());
         var secure =
                 new ActdctlRunner(tool.endpoint().replace("http:", "https:")).run("get", "a", "--dial-timeout", "10m");
         assertTrue(secure.err().contains("use http://"), secure.err());

@@ -182,7 +182,7 @@ class BackupTest {
         awaitSaved(last);
         endBackup();
 
-        assertTrue(utl("backup", "verify", backup()).startsWith("0 " + backup() + " is sound: 1 snapshots, 1 files"));
+        assertTrue(utl("backup", "verify", backup()).startsWith("0 " + backup() + " is valid: 1 snapshots, 1 files"));
         assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
         var between = PointInTime.text(sawMiddle.plusSeconds(1));
         assertEquals(
@@ -202,7 +202,7 @@ class BackupTest {
                     pairs(new ActdctlRunner(member.clientUrls().getFirst()), 0));
         }
         assertTrue(utl("backup", "restore", backup(), "--data-dir", directory.resolve("x"), "--at", last + 1)
-                .startsWith("1 Error: that moment can not be brought back"));
+                .startsWith("1 Error: cannot restore that point in time"));
     }
 
     @Test
@@ -230,7 +230,7 @@ class BackupTest {
     @Test
     @Tag("soak")
     void serverAndBackup_mayBothStartAgain() throws Exception {
-        save(Duration.ZERO); // no file comes or goes while the backup is copied
+        save(Duration.ZERO); // no file is created or deleted while the backup is copied
         awaitSaved(put("k", "1"));
         // The copy is like the backup of a killed process: its last file is not finished.
         var left = copyOf(backup(), directory.resolve("copy"));
@@ -243,7 +243,7 @@ class BackupTest {
         awaitSaved(put("k", "3"));
         var port = server.clientUrls().getFirst();
         server.close();
-        await(() -> log.stream().anyMatch(line -> line.endsWith("trying again")));
+        await(() -> log.stream().anyMatch(line -> line.endsWith("retrying")));
         server = TestServer.start(directory.resolve("member"), port, peerUrl);
         long last = put("k", "4");
         awaitSaved(last);
@@ -252,13 +252,13 @@ class BackupTest {
         endBackup();
         assertEquals(1, new BackupDirectory(backup()).series().size());
         var told = utl("backup", "verify", backup());
-        assertTrue(told.startsWith("0 ") && !told.contains(" 0 times"), told);
+        assertTrue(told.startsWith("0 ") && !told.contains(" 0 replayed"), told);
         ForgedChanges.replaceValue(backup(), "3", "x");
         told = utl("backup", "verify", backup());
         assertTrue(told.startsWith("1 ") && told.contains("and the server had"), told);
     }
 
-    /** A snapshot has no hash if the server ends right after sending it. */
+    /** A snapshot has no hash if the server stops right after sending it. */
     @Test
     void wrongChangeBeforeASnapshotWithoutHash_isNoticed() throws Exception {
         save(Duration.ofSeconds(1));
@@ -308,7 +308,7 @@ class BackupTest {
         }
     }
 
-    /** The server keeps the hash of a compacted revision from before the compaction; the snapshot has fewer rows. */
+    /** The server keeps the hash of a compacted revision from before the compaction; the snapshot has fewer records. */
     @Test
     void snapshotOfACompactedRevision_isSound() throws Exception {
         put("k", "1");

@@ -91,7 +91,7 @@ class ConnectionTest {
 
     @Test
     void failedHandshake_namesTheMissingFlag() {
-        assertFails("name the authority with --cacert", new ActdctlRunner(url).run("get", "k"));
+        assertFails("specify the CA with --cacert", new ActdctlRunner(url).run("get", "k"));
         assertFails("use --cert and --key", new ActdctlRunner(url).run("get", "k", "--cacert", file("ca.crt")));
         assertFails("use https://", new ActdctlRunner(url.replace("https:", "http:")).run("get", "k"));
     }

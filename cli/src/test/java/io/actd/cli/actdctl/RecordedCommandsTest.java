@@ -14,8 +14,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * With actd, actdctl prints the same as etcdctl 3.7.1 printed with etcd. In the record, a line with {@code $} has the command,
- * {@code <} its input, and {@code =} its exit status and error.
+ * Checks that actdctl against actd prints what etcdctl 3.7.1 printed against etcd. In the recording, {@code $} marks a
+ * command, {@code <} its input, and {@code =} its exit status and error.
  */
 class RecordedCommandsTest {
     @TempDir

@@ -206,8 +206,8 @@ class ActdutlTest {
 
     @Test
     void otherDirectories_areNotImportedOrExported() {
-        assertRefused(1, directory.resolve("member/wal") + " is not there", run("import", directory));
-        assertRefused(1, directory.resolve("member/wal") + " is not there", run("export", directory));
+        assertRefused(1, directory.resolve("member/wal") + " does not exist", run("import", directory));
+        assertRefused(1, directory.resolve("member/wal") + " does not exist", run("export", directory));
     }
 
     @Test
@@ -219,7 +219,7 @@ class ActdutlTest {
         assertRefused(
                 1, "the files of actd are the same", run("migrate", "--data-dir", dataDir, "--target-version", "3.6"));
         assertRefused(1, "wrong target version", run("migrate", "--data-dir", dataDir, "--target-version", "x"));
-        assertRefused(1, directory.resolve("member/wal") + " is not there", run("defrag", "--data-dir", directory));
+        assertRefused(1, directory.resolve("member/wal") + " does not exist", run("defrag", "--data-dir", directory));
     }
 
     @Test

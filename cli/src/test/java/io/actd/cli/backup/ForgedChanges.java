@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/** Makes wrong changes with correct checksums: only a comparison with the server's hash finds them. */
+/** Forges changes with valid checksums, which only a comparison with the server's hash can detect. */
 public final class ForgedChanges {
     private ForgedChanges() {}
 
