@@ -32,7 +32,7 @@ public final class Actd implements AutoCloseable {
      * @param kind whether the member was closed, was removed or failed
      * @param reason a human-readable message
      */
-    public record End(Kind kind, String reason) {
+    public record Termination(Kind kind, String reason) {
         /** The cause of the termination, which decides whether to restart the member. */
         public enum Kind {
             /** {@link Actd#close} was called. */
@@ -45,13 +45,13 @@ public final class Actd implements AutoCloseable {
     }
 
     private final Node node;
-    private final AtomicReference<End> cause;
-    private final CompletableFuture<End> end = new CompletableFuture<>();
+    private final AtomicReference<Termination> cause;
+    private final CompletableFuture<Termination> termination = new CompletableFuture<>();
 
-    private Actd(Node node, AtomicReference<End> cause) {
+    private Actd(Node node, AtomicReference<Termination> cause) {
         this.node = node;
         this.cause = cause;
-        node.terminated().thenRun(() -> end.complete(cause.get()));
+        node.terminated().thenRun(() -> termination.complete(cause.get()));
     }
 
     /**
@@ -63,10 +63,10 @@ public final class Actd implements AutoCloseable {
      * @throws StartupException if the member cannot be started; nothing is left running
      */
     public static Actd start(Map<String, String> flags) throws StartupException {
-        var cause = new AtomicReference<>(new End(End.Kind.STOPPED, "closed"));
-        HostProcess program = (exit, reason) ->
-                cause.set(new End(exit == NodeExit.REMOVED ? End.Kind.REMOVED : End.Kind.FAILED, reason));
-        return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), program), cause);
+        var cause = new AtomicReference<>(new Termination(Termination.Kind.STOPPED, "closed"));
+        HostProcess host = (exit, reason) -> cause.set(
+                new Termination(exit == NodeExit.REMOVED ? Termination.Kind.REMOVED : Termination.Kind.FAILED, reason));
+        return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), host), cause);
     }
 
     /** Returns the client URLs with the ports that were bound, e.g. {@code http://127.0.0.1:2379}. */
@@ -80,8 +80,8 @@ public final class Actd implements AutoCloseable {
     }
 
     /** Completes when the member has terminated, for any reason, and has released its ports and files. */
-    public CompletionStage<End> ended() {
-        return end.minimalCompletionStage();
+    public CompletionStage<Termination> terminated() {
+        return termination.minimalCompletionStage();
     }
 
     /**
@@ -91,6 +91,6 @@ public final class Actd implements AutoCloseable {
     @Override
     public void close() {
         node.stop();
-        end.complete(cause.get());
+        termination.complete(cause.get());
     }
 }

@@ -36,7 +36,7 @@ import org.slf4j.event.Level;
 public final class Main {
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final int CANNOT_START = 1;
-    private static final int WRONG_USAGE = 2;
+    private static final int USAGE_ERROR = 2;
     /** Not an exit status: the member is running, and the process must stay alive. */
     private static final int RUNNING = -1;
 
@@ -56,39 +56,40 @@ public final class Main {
         // configured.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // An invariant violation exits the process from any thread, so no stream or future can swallow it.
-        Invariant.setViolationHandler(broken -> PROCESS.ended(NodeExit.FAILED, String.valueOf(broken.getMessage())));
+        Invariant.setViolationHandler(
+                violation -> PROCESS.onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
         var status = run(List.of(args), System.getenv(), System.out, System.err);
         if (status != RUNNING) System.exit(status);
     }
 
     /** Does everything {@link #main} does except exit. Returns the exit status, or {@link #RUNNING}. */
     static int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
-        Logging.begin();
+        Logging.initialize();
         try {
             return start(args, environment, out, err);
         } catch (UsageException e) {
             err.println(e.getMessage());
             err.print(HelpText.USAGE);
-            return WRONG_USAGE;
+            return USAGE_ERROR;
         } catch (ConfigException e) {
             log.atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
-            Logging.lastWords(err, Level.WARN, String.valueOf(e.getMessage()));
+            Logging.printExitReason(err, Level.WARN, String.valueOf(e.getMessage()));
         } catch (ShadowedVariableException e) {
             log.atError()
                     .addMarker(LogLevels.FATAL)
                     .addKeyValue("environment-variable", e.variable())
                     .log(e.getMessage());
-            Logging.lastWords(err, Level.ERROR, e.getMessage() + ": " + e.variable());
+            Logging.printExitReason(err, Level.ERROR, e.getMessage() + ": " + e.variable());
         } catch (StartupException e) {
             log.atError()
                     .addMarker(LogLevels.FATAL)
                     .addKeyValue("error", e.getMessage())
                     .log("discovery failed");
-            Logging.lastWords(err, Level.ERROR, String.valueOf(e.getMessage()));
+            Logging.printExitReason(err, Level.ERROR, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             // Threads that have already started would keep the process alive without a member.
             log.atError().addMarker(LogLevels.FATAL).setCause(e).log("failed to start member");
-            Logging.lastWords(err, Level.ERROR, "failed to start member: " + e);
+            Logging.printExitReason(err, Level.ERROR, "failed to start member: " + e);
         }
         return CANNOT_START;
     }
@@ -100,17 +101,17 @@ public final class Main {
             throw new ConfigException("\"" + args.getFirst() + "\" is not supported yet");
         }
         var table = FlagTable.load();
-        var given = CommandLine.parse(table, args);
-        if (given.bool("version")) {
+        var commandLine = CommandLine.parse(table, args);
+        if (commandLine.bool("version")) {
             out.print(Version.text());
             return 0;
         }
-        if (given.bool("help") || given.bool("h")) {
+        if (commandLine.bool("help") || commandLine.bool("h")) {
             err.print(HelpText.USAGE);
             out.print(HelpText.flags(table));
             return 0;
         }
-        var settings = complete(table, given, environment);
+        var settings = applyFileOrEnvironment(table, commandLine, environment);
         configureLog(LogSettings.from(settings));
         log.atInfo().addKeyValue("args", args).log("Running: ");
         ConfigValidator.check(settings);
@@ -128,10 +129,11 @@ public final class Main {
     }
 
     /** A configuration file replaces command line and environment (spec OP-7). */
-    private static FlagValues complete(FlagTable table, FlagValues given, Map<String, String> environment)
+    private static FlagValues applyFileOrEnvironment(
+            FlagTable table, FlagValues commandLine, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
-        var file = given.isSet("config-file")
-                ? given.text("config-file")
+        var file = commandLine.isSet("config-file")
+                ? commandLine.text("config-file")
                 : environment.getOrDefault("ETCD_CONFIG_FILE", "");
         if (!file.isEmpty()) {
             log.atInfo()
@@ -140,8 +142,8 @@ public final class Main {
                             + "variables will be ignored if provided");
             return ConfigFile.read(table, Path.of(file));
         }
-        EnvironmentVariables.apply(table, given, environment);
-        return given;
+        EnvironmentVariables.apply(table, commandLine, environment);
+        return commandLine;
     }
 
     private static void configureLog(LogSettings settings) throws UsageException, ConfigException {

@@ -31,13 +31,13 @@ final class MemberProcess implements HostProcess {
 
     /** Logs the reason and halts the JVM without closing files, as in a crash. */
     @Override
-    public void ended(NodeExit exit, String reason) {
+    public void onExit(NodeExit exit, String reason) {
         log.atError()
                 .addMarker(LogLevels.FATAL)
                 .addKeyValue("error", reason)
                 .addKeyValue("exit-status", exit.status())
                 .log("exiting the process");
-        Logging.lastWords(System.err, Level.ERROR, reason);
+        Logging.printExitReason(System.err, Level.ERROR, reason);
         Runtime.getRuntime().halt(exit.status());
     }
 }

@@ -9,14 +9,14 @@ import org.slf4j.LoggerFactory;
 final class Signals {
     private static final Logger log = LoggerFactory.getLogger(Signals.class);
 
-    private enum Known {
+    private enum StopSignal {
         TERM(15, "terminated"),
         INT(2, "interrupt");
 
         private final int number;
         private final String description;
 
-        Known(int number, String description) {
+        StopSignal(int number, String description) {
             this.number = number;
             this.description = description;
         }
@@ -30,7 +30,7 @@ final class Signals {
      */
     static void handle(Runnable stop) {
         var stopping = new AtomicBoolean();
-        for (var known : Known.values()) {
+        for (var known : StopSignal.values()) {
             handle(known.name(), () -> {
                 var status = ProcessHandle.current().pid() == 1 ? 0 : 128 + known.number;
                 if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(status);

@@ -68,7 +68,7 @@ class ActdTest {
     }
 
     @Test
-    void threeMembers_inOneProcess_serveARealClient_andLeaveNothingBehind() throws Exception {
+    void threeEmbeddedMembers_serveClientsAndReleaseResources() throws Exception {
         var before = threads();
         var members = startThree();
         var urls =
@@ -85,51 +85,52 @@ class ActdTest {
         }
         members.forEach(Actd::close);
         for (var member : members) {
-            var end = member.ended().toCompletableFuture().get(1, TimeUnit.SECONDS);
-            assertEquals(Actd.End.Kind.STOPPED, end.kind());
+            var end = member.terminated().toCompletableFuture().get(1, TimeUnit.SECONDS);
+            assertEquals(Actd.Termination.Kind.STOPPED, end.kind());
         }
         for (var url : urls) new ServerSocket(URI.create(url).getPort()).close();
         for (var url : peers.values()) new ServerSocket(URI.create(url).getPort()).close();
         for (var thread : threads()) {
-            if (before.contains(thread) || !ours(thread)) continue;
+            if (before.contains(thread) || !isActdThread(thread)) continue;
             thread.join(10_000);
             assertTrue(!thread.isAlive(), "still running: " + thread);
         }
     }
 
     /** Excludes the shared threads of the JDK and jetcd. */
-    private static boolean ours(Thread thread) {
+    private static boolean isActdThread(Thread thread) {
         return !thread.getName()
                 .matches(
                         "(ForkJoinPool|VirtualThread|Cleaner|CompletableFuture|process reaper|grpc-|vert|jetcd|globalEvent).*");
     }
 
     @Test
-    void wrongFlags_andStartsThatFail_areToldApart() throws Exception {
+    void invalidFlagOrFailedStart_throwDifferentExceptions() throws Exception {
         assertThrows(IllegalArgumentException.class, () -> Actd.start(Map.of("no-such-flag", "x")));
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var url = "http://127.0.0.1:" + taken.getLocalPort();
-            var refused = assertThrows(StartupException.class, () -> Actd.start(flags("m1", url, "m1=" + url)));
-            assertTrue(String.valueOf(refused.getMessage()).contains("address already in use"), refused.getMessage());
+            var rejected = assertThrows(StartupException.class, () -> Actd.start(flags("m1", url, "m1=" + url)));
+            assertTrue(String.valueOf(rejected.getMessage()).contains("address already in use"), rejected.getMessage());
         }
     }
 
     @Test
-    void runningMember_keepsTheJvmRunningWithOneThread_thatDoesNotDependOnPekko() throws Exception {
+    void runningMember_hasOneNonDaemonThread() throws Exception {
         var before = threads();
         var peer = "http://127.0.0.1:" + Ports.free();
         try (var member = Actd.start(flags("m1", peer, "m1=" + peer))) {
-            var keepers = threads().stream().filter(thread -> !before.contains(thread) && !thread.isDaemon());
-            assertEquals(List.of("actd-lifetime"), keepers.map(Thread::getName).toList());
+            var nonDaemon = threads().stream().filter(thread -> !before.contains(thread) && !thread.isDaemon());
+            assertEquals(
+                    List.of("actd-lifetime"), nonDaemon.map(Thread::getName).toList());
         }
     }
 
     @Test
-    void memberOnRocksDb_keepsItsKeys_andRefusesTheOtherEngine() throws Exception {
+    void rocksDbMemberRestarts_keepsKeysAndRejectsLevelDb() throws Exception {
         var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
         flags.put("backend", "rocksdb");
-        for (int life = 1; life <= 2; life++) {
+        for (int run = 1; run <= 2; run++) {
             try (var member = Actd.start(flags);
                     var client = Client.builder()
                             .endpoints(member.clientUrls().getFirst())
@@ -140,27 +141,27 @@ class ActdTest {
                 client.getMaintenanceClient()
                         .defragmentMember(member.clientUrls().getFirst())
                         .get();
-                assertEquals(life, kv.get(bytes("k")).get().getKvs().getFirst().getVersion());
+                assertEquals(run, kv.get(bytes("k")).get().getKvs().getFirst().getVersion());
             }
         }
         flags.put("backend", "leveldb");
-        var refused = assertThrows(StartupException.class, () -> Actd.start(flags));
-        assertTrue(refused.getMessage().contains("--backend=rocksdb"), refused.getMessage());
+        var rejected = assertThrows(StartupException.class, () -> Actd.start(flags));
+        assertTrue(rejected.getMessage().contains("--backend=rocksdb"), rejected.getMessage());
     }
 
     @Test
-    void dataOfEtcd_areLeftAlone() throws Exception {
+    void etcdDataDir_isRejectedAndUnchanged() throws Exception {
         var store = Files.createDirectories(dir.resolve("m1/member/snap")).resolve("db");
         Files.createFile(store);
-        var refused = assertThrows(StartupException.class, () -> Actd.start(flags("m1", FREE, "m1=" + FREE)));
-        assertTrue(String.valueOf(refused.getMessage()).contains("actdutl import"), refused.getMessage());
+        var rejected = assertThrows(StartupException.class, () -> Actd.start(flags("m1", FREE, "m1=" + FREE)));
+        assertTrue(String.valueOf(rejected.getMessage()).contains("actdutl import"), rejected.getMessage());
         try (var files = Files.walk(dir.resolve("m1"))) {
             assertEquals(4, files.count());
         }
     }
 
     @Test
-    void httpHasItsOwnPort_clientUrlsServeGrpcAlone() throws Exception { // spec operations.md §7.1
+    void separateHttpUrls_clientUrlsServeOnlyGrpc() throws Exception { // spec operations.md §7.1
         var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
         var http = "http://127.0.0.1:" + Ports.free();
@@ -169,15 +170,15 @@ class ActdTest {
                 var client = Client.builder()
                         .endpoints(member.clientUrls().getFirst())
                         .build();
-                var browser = HttpClient.newHttpClient()) {
+                var httpClient = HttpClient.newHttpClient()) {
             client.getKVClient().put(bytes("k"), bytes("v")).get(10, TimeUnit.SECONDS);
-            assertEquals(200, status(browser, http + "/version"));
-            assertEquals(404, status(browser, member.clientUrls().getFirst() + "/version"));
+            assertEquals(200, status(httpClient, http + "/version"));
+            assertEquals(404, status(httpClient, member.clientUrls().getFirst() + "/version"));
         }
     }
 
-    private static int status(HttpClient browser, String url) throws Exception {
+    private static int status(HttpClient httpClient, String url) throws Exception {
         var request = HttpRequest.newBuilder(URI.create(url)).build();
-        return browser.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        return httpClient.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 }

@@ -19,7 +19,7 @@ class AotCacheTest {
     private Path jar;
 
     @BeforeEach
-    void cacheIsMade() throws Exception {
+    void createCache() throws Exception {
         jar = Files.createDirectory(dist.resolve("lib")).resolve("a.jar");
         write("old");
         assertEquals("no", fits());
@@ -28,19 +28,19 @@ class AotCacheTest {
     }
 
     @Test
-    void jarOfAnotherSize_endsTheCache() throws Exception {
+    void jarSizeChanges_invalidatesCache() throws Exception {
         write("older");
         assertEquals("no", fits());
     }
 
     @Test
-    void newerJar_endsTheCache() throws Exception {
+    void newerJar_invalidatesCache() throws Exception {
         Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(60)));
         assertEquals("no", fits());
     }
 
     @Test
-    void jarOfAnotherName_endsTheCache() throws Exception {
+    void jarRenamed_invalidatesCache() throws Exception {
         Files.move(jar, dist.resolve("lib/b.jar"));
         assertEquals("no", fits());
     }

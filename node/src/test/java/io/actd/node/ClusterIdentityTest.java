@@ -78,15 +78,15 @@ class ClusterIdentityTest {
         await(() -> has(0, "old"));
         put(0, "new");
         assertTrue(has(1, "new"));
-        assertFalse(first.ended().toCompletableFuture().isDone());
+        assertFalse(first.terminated().toCompletableFuture().isDone());
     }
 
     @Tag("soak")
     @Test
-    void firstMemberWipedWhileItsPeersRun_withPeerTls_rejoins() throws Exception {
+    void firstMemberWipedWhileTlsPeersRun_rejoins() throws Exception {
         peerTls = true;
-        var authority = new TestCa(dir, "ca.crt");
-        for (int i = 0; i < 3; i++) authority.issue("m" + i, "m" + i, host(i));
+        var ca = new TestCa(dir, "ca.crt");
+        for (int i = 0; i < 3; i++) ca.issue("m" + i, "m" + i, host(i));
         wipeAndStart(grow(3).getFirst());
         await(() -> has(0, "old"));
     }
@@ -102,13 +102,13 @@ class ClusterIdentityTest {
 
         startLater(1);
         startLater(2);
-        var end = first.ended().toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
-        assertEquals(Actd.End.Kind.FAILED, end.kind());
+        var termination = first.terminated().toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
+        assertEquals(Actd.Termination.Kind.FAILED, termination.kind());
         assertTrue(
-                end.reason().contains("--initial-cluster=" + cluster(3) + " --initial-cluster-state=existing"),
-                end.reason());
+                termination.reason().contains("--initial-cluster=" + cluster(3) + " --initial-cluster-state=existing"),
+                termination.reason());
         assertEquals(
-                end.reason(),
+                termination.reason(),
                 assertThrows(StartupException.class, () -> start(flags(0))).getMessage());
 
         var kept = Files.move(dir.resolve("m0"), dir.resolve("kept"));
@@ -127,8 +127,8 @@ class ClusterIdentityTest {
         await(() -> !first.isLeader());
         first.close();
         assertEquals(
-                Actd.End.Kind.STOPPED,
-                first.ended()
+                Actd.Termination.Kind.STOPPED,
+                first.terminated()
                         .toCompletableFuture()
                         .get(TIMEOUT.toSeconds(), SECONDS)
                         .kind());
@@ -136,16 +136,16 @@ class ClusterIdentityTest {
     }
 
     @Test
-    void restoredForOneMember_isRefusedWithTheFlagsOfThree_untilItHasServed() throws Exception {
+    void restoredAsSingleMember_rejectsThreeMemberFlagsUntilItHasServed() throws Exception {
         start(flags(0)).close();
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints());
         var restored = new MarkerFile.Members("default", Map.of("default", List.of("http://localhost:2380")));
         MarkerFile.RESTORED.write(environment, dir.resolve("m0"), restored);
         var three = flags(0, "initial-cluster", cluster(3));
 
-        var refused = assertThrows(StartupException.class, () -> start(three)).getMessage();
+        var rejected = assertThrows(StartupException.class, () -> start(three)).getMessage();
         var needed = "--name=m0 --initial-cluster=" + cluster(3) + " --initial-advertise-peer-urls=" + peerUrl(0);
-        assertTrue(String.valueOf(refused).contains(needed), refused);
+        assertTrue(String.valueOf(rejected).contains(needed), rejected);
         start(flags(0)).close();
         assertTrue(start(three).isLeader());
     }

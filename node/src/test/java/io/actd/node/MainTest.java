@@ -44,7 +44,7 @@ class MainTest {
     }
 
     /** Runs with the log in a file. */
-    private int logged(String... args) {
+    private int runWithLogFile(String... args) {
         var all = new ArrayList<>(List.of("--log-outputs=" + logFile(), "--data-dir=" + dir.resolve("data")));
         all.addAll(List.of(args));
         return run(all.toArray(String[]::new));
@@ -63,7 +63,7 @@ class MainTest {
     }
 
     @Test
-    void version_is_four_lines() {
+    void versionFlag_printsEtcdLinesThenActdVersion() {
         assertEquals(0, run("--version"));
         var lines = out.toString(StandardCharsets.UTF_8).lines().toList();
         assertEquals("etcd Version: 3.7.1", lines.get(0));
@@ -75,7 +75,7 @@ class MainTest {
     }
 
     @Test
-    void help_is_usage_on_stderr_and_flags_on_stdout() {
+    void helpFlag_printsUsageToStderrAndFlagsToStdout() {
         assertEquals(0, run("--help"));
         assertTrue(err.toString(StandardCharsets.UTF_8).startsWith("Usage:"));
         var flags = out.toString(StandardCharsets.UTF_8);
@@ -84,39 +84,39 @@ class MainTest {
     }
 
     @Test
-    void unknown_flag_and_bad_value_end_with_2_and_usage() {
+    void unknownFlagOrBadValue_exitsWith2() {
         assertEquals(2, run("--foo"));
         assertTrue(err.toString(StandardCharsets.UTF_8).startsWith("flag provided but not defined: -foo\nUsage:"));
         assertEquals(2, run("--heartbeat-interval=x"));
     }
 
     @Test // V17
-    void unknown_log_level_ends_with_2() {
+    void unknownLogLevel_exitsWith2() {
         assertEquals(2, run("--log-level=foo"));
         assertTrue(err.toString(StandardCharsets.UTF_8).startsWith("unrecognized level: \"foo\""));
     }
 
     @Test
-    void stray_word_and_other_programs_end_with_1() {
+    void positionalArgumentOrSubcommand_exitsWith1() {
         assertEquals(1, run("word"));
         assertEquals(1, run("gateway", "start"));
     }
 
     @Test // §1: level warn, field error
-    void bad_configuration_ends_with_1_and_a_line() throws IOException {
-        assertEquals(1, logged("--election-timeout=400"));
+    void invalidConfiguration_logsAndExitsWith1() throws IOException {
+        assertEquals(1, runWithLogFile("--election-timeout=400"));
         var line = lastLine();
         assertTrue(line.startsWith("{\"level\":\"warn\""), line);
         assertTrue(line.contains("\"msg\":\"failed to verify flags\",\"error\":\"--election-timeout[400ms]"), line);
     }
 
     @Test // OP-5
-    void shadowed_variable_ends_with_1() {
+    void shadowedVariable_exitsWith1() {
         assertEquals(1, run(Map.of("ETCD_NAME", "a"), "--name=b"));
     }
 
     @Test // OP-7: the file replaces the flags, bad ones included
-    void config_file_replaces_flags_and_environment() throws IOException {
+    void configFile_replacesFlagsAndEnvironment() throws IOException {
         var file = Files.writeString(dir.resolve("c.yaml"), """
                 log-outputs: [%s]
                 heartbeat-interval: 0
@@ -127,12 +127,12 @@ class MainTest {
     }
 
     @Test // OP-30: before the data directory is touched
-    void port_in_use_ends_with_1() throws IOException {
+    void portInUse_exitsWith1() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var url = "http://127.0.0.1:" + taken.getLocalPort();
             assertEquals(
                     1,
-                    logged(
+                    runWithLogFile(
                             "--listen-client-urls=" + url,
                             "--advertise-client-urls=" + url,
                             "--listen-peer-urls=http://127.0.0.1:0"));
@@ -147,11 +147,11 @@ class MainTest {
     }
 
     @Test // OP-23
-    void proxy_directory_stops_the_start() throws IOException {
+    void proxyDirectory_failsStartup() throws IOException {
         Files.createDirectories(dir.resolve("data").resolve("proxy"));
         assertEquals(
                 1,
-                logged(
+                runWithLogFile(
                         "--listen-client-urls=http://127.0.0.1:0",
                         "--advertise-client-urls=http://127.0.0.1:0",
                         "--listen-peer-urls=http://127.0.0.1:0"));
@@ -160,26 +160,26 @@ class MainTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"error", "dpanic", "panic", "fatal"})
-    void failed_start_says_why_on_stderr_whatever_the_log_level(String level) throws IOException {
+    void failedStartAtAnyLogLevel_printsReasonToStderr(String level) throws IOException {
         assertEquals(1, run("--discovery-fallback=proxy", "--log-level=" + level, "--data-dir=" + dir.resolve("data")));
-        var said = err.toString(StandardCharsets.UTF_8);
-        assertTrue(said.startsWith("actd: ") && said.contains("discovery-fallback"), said);
+        var stderr = err.toString(StandardCharsets.UTF_8);
+        assertTrue(stderr.startsWith("actd: ") && stderr.contains("discovery-fallback"), stderr);
     }
 
     @Test
-    void failed_start_says_why_on_stderr_wherever_the_log_goes() throws IOException {
-        assertEquals(1, logged("--election-timeout=400"));
+    void failedStartWithLogFile_printsReasonToStderr() throws IOException {
+        assertEquals(1, runWithLogFile("--election-timeout=400"));
         Files.createFile(dir.resolve("data"));
         var free = "http://127.0.0.1:0";
         assertEquals(
                 1,
-                logged(
+                runWithLogFile(
                         "--listen-client-urls=" + free,
                         "--advertise-client-urls=" + free,
                         "--listen-peer-urls=" + free));
-        var said = err.toString(StandardCharsets.UTF_8).lines().toList();
-        assertEquals(2, said.size(), said.toString());
-        assertTrue(said.get(0).startsWith("actd: --election-timeout[400ms]"), said.toString());
-        assertTrue(said.get(1).endsWith("data\": not a directory"), said.toString());
+        var stderr = err.toString(StandardCharsets.UTF_8).lines().toList();
+        assertEquals(2, stderr.size(), stderr.toString());
+        assertTrue(stderr.get(0).startsWith("actd: --election-timeout[400ms]"), stderr.toString());
+        assertTrue(stderr.get(1).endsWith("data\": not a directory"), stderr.toString());
     }
 }

@@ -66,7 +66,7 @@ class PeerAddressesTest {
     }
 
     @Test
-    void restartWithoutInitialFlags_withTls_servesAndCanBeJoined() throws Exception {
+    void tlsRestartWithoutInitialFlags_servesAndCanBeJoined() throws Exception {
         // On a busy host, the new member would otherwise form a separate Pekko cluster.
         overrides = ConfigFactory.parseString("pekko.cluster.seed-node-timeout = 30 s");
         issueCertificates("127.0.0.1", "127.0.0.1");
@@ -86,7 +86,7 @@ class PeerAddressesTest {
     }
 
     @Test
-    void ownUrlSpelledInTwoWays_andAProxyAndADeadUrlForTheOther_serves() throws Exception {
+    void aliasedProxiedAndDeadPeerUrls_clusterServes() throws Exception {
         try (var proxy = new TcpProxy(url("http", 1))) {
             configure("http://localhost:" + ports[0], "http://127.0.0.1:1," + proxy.url());
             flags(0).put("initial-advertise-peer-urls", url("http", 0));
@@ -118,7 +118,7 @@ class PeerAddressesTest {
 
     @Tag("soak")
     @Test
-    void httpToHttps_oneMemberAtATime_keepsServing() throws Exception {
+    void rollingSwitchToHttps_keepsServing() throws Exception {
         issueCertificates("127.0.0.1", "127.0.0.1", "127.0.0.1");
         bootstrap(url("http", 0), url("http", 1), url("http", 2));
         for (int i = 0; i < 3; i++) {
@@ -132,9 +132,9 @@ class PeerAddressesTest {
     /** Connections on loopback come from 127.0.0.1, which only the certificate of member 3 names. */
     @Tag("soak")
     @Test
-    void memberReturnsAfterItsNewLeaderWasAdded_withTls_catchesUp() throws Exception {
-        var authority = issueCertificates("127.0.0.10", "127.0.0.11", "127.0.0.12");
-        useCertificate(authority, 3, "127.0.0.13", "127.0.0.1");
+    void tlsMemberReturnsToUnknownLeader_catchesUp() throws Exception {
+        var ca = issueCertificates("127.0.0.10", "127.0.0.11", "127.0.0.12");
+        useCertificate(ca, 3, "127.0.0.13", "127.0.0.1");
         var urls = IntStream.range(0, 4)
                 .mapToObj(i -> "https://127.0.0.1" + i + ":" + ports[i])
                 .toList();
@@ -171,13 +171,13 @@ class PeerAddressesTest {
     }
 
     private TestCa issueCertificates(String... hosts) {
-        var authority = new TestCa(dir, "ca.crt");
-        for (int i = 0; i < hosts.length; i++) useCertificate(authority, i, hosts[i]);
-        return authority;
+        var ca = new TestCa(dir, "ca.crt");
+        for (int i = 0; i < hosts.length; i++) useCertificate(ca, i, hosts[i]);
+        return ca;
     }
 
-    private void useCertificate(TestCa authority, int member, String... hosts) {
-        authority.issue("m" + member, "m" + member, hosts);
+    private void useCertificate(TestCa ca, int member, String... hosts) {
+        ca.issue("m" + member, "m" + member, hosts);
         flags(member).put("peer-cert-file", dir.resolve("m" + member + ".crt").toString());
         flags(member).put("peer-key-file", dir.resolve("m" + member + ".key").toString());
         flags(member).put("peer-trusted-ca-file", dir.resolve("ca.crt").toString());
@@ -191,12 +191,12 @@ class PeerAddressesTest {
                 .mapToObj(i -> "m" + i + "=" + urls[i].replace(",", ",m" + i + "="))
                 .collect(Collectors.joining(","));
         for (int i = 0; i < urls.length; i++) {
-            place(i, urls[i]);
+            setPeerUrls(i, urls[i]);
             flags(i).put("initial-cluster", cluster);
         }
     }
 
-    private void place(int member, String url) {
+    private void setPeerUrls(int member, String url) {
         flags(member).put("listen-peer-urls", url);
         flags(member).put("initial-advertise-peer-urls", url);
     }
@@ -214,14 +214,14 @@ class PeerAddressesTest {
                         .map(one -> (one.getName().isEmpty() ? "m" + member : one.getName()) + "="
                                 + one.getPeerURIs().getFirst())
                         .collect(Collectors.joining(","));
-        place(member, url);
+        setPeerUrls(member, url);
         flags(member).putAll(Map.of("initial-cluster", cluster, "initial-cluster-state", "existing"));
         start(member);
     }
 
     private void restartAt(int member, String url) throws Exception {
         nodes.remove(member).stop();
-        place(member, url);
+        setPeerUrls(member, url);
         start(member);
     }
 
@@ -232,21 +232,21 @@ class PeerAddressesTest {
 
     /** Returns when all of them serve clients. */
     private void start(int... members) throws Exception {
-        var program = new HostProcess() {
+        var host = new HostProcess() {
             @Override
             public Config overrides() {
                 return overrides;
             }
 
             @Override
-            public void ended(NodeExit exit, String reason) {
+            public void onExit(NodeExit exit, String reason) {
                 failures.add(reason);
             }
         };
         var started = IntStream.of(members)
                 .mapToObj(i -> {
                     var config = NodeConfig.parse(flags(i));
-                    return starts.submit(() -> nodes.put(i, Node.start(config, new Failpoints(), program)));
+                    return starts.submit(() -> nodes.put(i, Node.start(config, new Failpoints(), host)));
                 })
                 .toList();
         for (var start : started) start.get(TIMEOUT.toSeconds(), SECONDS);

@@ -45,13 +45,13 @@ import picocli.CommandLine.Spec;
         },
         synopsisSubcommandLabel = "COMMAND")
 public final class Actdctl implements Runnable {
-    private static final String ENVIRONMENT = "ETCDCTL_";
+    private static final String VARIABLE_PREFIX = "ETCDCTL_";
 
     /** Commands are created lazily, because reflecting over all of them would slow down startup. */
     private static final Map<String, Supplier<Object>> COMMANDS = new LinkedHashMap<>();
 
     /** Commands that need every other command to be registered. */
-    private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "man");
+    private static final Set<String> NEED_ALL_COMMANDS = Set.of("help", "completion", "man");
 
     static {
         COMMANDS.put("get", GetCommand::new);
@@ -111,7 +111,11 @@ public final class Actdctl implements Runnable {
     @Option(names = "--hex", scope = INHERIT, hidden = true, description = "prints bytes and IDs in hexadecimal")
     boolean hex;
 
-    @Option(names = "--dial-timeout", scope = INHERIT, hidden = true, description = "timeout for connecting (default 2s)")
+    @Option(
+            names = "--dial-timeout",
+            scope = INHERIT,
+            hidden = true,
+            description = "timeout for connecting (default 2s)")
     String dialTimeout = "2s";
 
     @Option(
@@ -122,11 +126,7 @@ public final class Actdctl implements Runnable {
     @Nullable
     String commandTimeout;
 
-    @Option(
-            names = "--cacert",
-            scope = INHERIT,
-            hidden = true,
-            description = "CA bundle for verifying servers")
+    @Option(names = "--cacert", scope = INHERIT, hidden = true, description = "CA bundle for verifying servers")
     @Nullable
     Path cacert;
 
@@ -153,14 +153,22 @@ public final class Actdctl implements Runnable {
             description = "uses plaintext for endpoints without a scheme (default true)")
     boolean insecureTransport = true;
 
-    @Option(names = "--user", scope = INHERIT, hidden = true, description = "NAME[:PASSWORD]; prompts for a missing password")
+    @Option(
+            names = "--user",
+            scope = INHERIT,
+            hidden = true,
+            description = "NAME[:PASSWORD]; prompts for a missing password")
     String user = "";
 
     @Option(names = "--password", scope = INHERIT, hidden = true, description = "password, unless given in --user")
     @Nullable
     String password;
 
-    @Option(names = "--auth-jwt-token", scope = INHERIT, hidden = true, description = "JWT to use instead of a user and password")
+    @Option(
+            names = "--auth-jwt-token",
+            scope = INHERIT,
+            hidden = true,
+            description = "JWT to use instead of a user and password")
     String jwtToken = "";
 
     @Option(
@@ -170,7 +178,11 @@ public final class Actdctl implements Runnable {
             description = "domain whose SRV records list the endpoints")
     String discoverySrv = "";
 
-    @Option(names = "--discovery-srv-name", scope = INHERIT, hidden = true, description = "suffix of the SRV service name")
+    @Option(
+            names = "--discovery-srv-name",
+            scope = INHERIT,
+            hidden = true,
+            description = "suffix of the SRV service name")
     String discoverySrvName = "";
 
     /** The arguments after {@code --}: the command that {@code watch} runs for each event. */
@@ -178,7 +190,11 @@ public final class Actdctl implements Runnable {
 
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
 
-    @Option(names = "--debug", scope = INHERIT, hidden = true, description = "accepted for compatibility with etcdctl; has no effect")
+    @Option(
+            names = "--debug",
+            scope = INHERIT,
+            hidden = true,
+            description = "accepted for compatibility with etcdctl; has no effect")
     boolean debug;
 
     /** Accepted for compatibility with etcdctl; has no effect. */
@@ -204,7 +220,7 @@ public final class Actdctl implements Runnable {
 
     /** Runs one command and exits with etcdctl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
-        int code = new Actdctl().execute(System.getenv(), RawArguments.given(args));
+        int code = new Actdctl().execute(System.getenv(), RawArguments.recover(args));
         System.out.flush();
         // There is nothing to clean up.
         Runtime.getRuntime().halt(code);
@@ -214,7 +230,7 @@ public final class Actdctl implements Runnable {
     int execute(Map<String, String> environment, String... args) {
         var line = new CommandLine(this);
         var wanted = Arrays.stream(args).filter(COMMANDS::containsKey).toList();
-        boolean all = wanted.isEmpty() || wanted.stream().anyMatch(ABOUT_ALL::contains);
+        boolean all = wanted.isEmpty() || wanted.stream().anyMatch(NEED_ALL_COMMANDS::contains);
         for (var name : all ? COMMANDS.keySet() : Set.copyOf(wanted)) {
             line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get());
         }
@@ -223,23 +239,26 @@ public final class Actdctl implements Runnable {
                         && option.longestName().startsWith("--")
                 ? environment.get(variable(option.longestName()))
                 : null);
-        var words = args;
+        var parsedArgs = args;
         int end = Arrays.asList(args).indexOf("--");
         if (end >= 0 && wanted.contains("watch")) {
             command = List.of(args).subList(end + 1, args.length);
-            words = Arrays.copyOf(args, end);
+            parsedArgs = Arrays.copyOf(args, end);
         }
-        return flushed(conflict(environment, words) ? CommandException.ERROR : CommandRunner.run(line, words));
+        return flushOutput(
+                hasConflictingVariable(environment, parsedArgs)
+                        ? CommandException.ERROR
+                        : CommandRunner.run(line, parsedArgs));
     }
 
     private static String variable(String flag) {
-        return ENVIRONMENT + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+        return VARIABLE_PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** Whether a flag is set both on the command line and in the environment, which is an error (spec ctl.md §1.1). */
-    private static boolean conflict(Map<String, String> environment, String[] words) {
-        for (var word : words) {
-            var name = word.replaceFirst("=.*", "");
+    private static boolean hasConflictingVariable(Map<String, String> environment, String[] parsedArgs) {
+        for (var arg : parsedArgs) {
+            var name = arg.replaceFirst("=.*", "");
             var flag =
                     switch (name) {
                         case "-w" -> "--write-out";
@@ -255,7 +274,7 @@ public final class Actdctl implements Runnable {
     }
 
     /** Flushes the output and returns the exit status. A broken pipe is not an error; any other failure is. */
-    private int flushed(int code) {
+    private int flushOutput(int code) {
         try {
             out.flush();
         } catch (IOException e) {
@@ -272,7 +291,7 @@ public final class Actdctl implements Runnable {
     }
 
     /** Fails if a file is missing, even if the endpoints need no certificates. */
-    private TlsOptions trust() {
+    private TlsOptions tls() {
         if ((cert == null) != (key == null)) {
             throw CommandException.badArguments("KeyFile and CertFile must both be present[key: "
                     + (key == null ? "" : key) + ", cert: " + (cert == null ? "" : cert) + "]");
@@ -293,10 +312,10 @@ public final class Actdctl implements Runnable {
             name = user.substring(0, colon);
             secret = user.substring(colon + 1);
         }
-        if (secret == null && !user.isEmpty()) secret = PasswordPrompt.ask("Password: ");
+        if (secret == null && !user.isEmpty()) secret = PasswordPrompt.read("Password: ");
         return new RpcClient.Settings(
                 urls(),
-                trust(),
+                tls(),
                 GoText.duration("dial-timeout", dialTimeout),
                 timeout(),
                 name,

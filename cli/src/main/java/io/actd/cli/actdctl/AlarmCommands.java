@@ -10,31 +10,31 @@ import picocli.CommandLine.Command;
         name = "alarm",
         description = "Lists and disarms alarms.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {AlarmCommands.All.class, AlarmCommands.Disarm.class})
+        subcommands = {AlarmCommands.ListCommand.class, AlarmCommands.Disarm.class})
 final class AlarmCommands extends CommandGroup {
-    private static int shown(ClientCommand verb, AlarmResponse answer) {
-        return verb.show(
-                answer,
-                () -> answer.getAlarmsList()
-                        .forEach(alarm -> verb.line("memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:"
-                                + alarm.getAlarm() + " ")),
+    private static int printResponse(ClientCommand command, AlarmResponse response) {
+        return command.printFormatted(
+                response,
+                () -> response.getAlarmsList()
+                        .forEach(alarm -> command.println("memberID:" + Long.toUnsignedString(alarm.getMemberID())
+                                + " alarm:" + alarm.getAlarm() + " ")),
                 () -> {
-                    verb.fields(answer.getHeader());
-                    for (var alarm : answer.getAlarmsList()) {
-                        verb.line("\"MemberID\" : " + verb.idText(alarm.getMemberID()));
-                        verb.line("\"AlarmType\" : " + alarm.getAlarm());
-                        verb.line("");
+                    command.printFields(response.getHeader());
+                    for (var alarm : response.getAlarmsList()) {
+                        command.println("\"MemberID\" : " + command.idText(alarm.getMemberID()));
+                        command.println("\"AlarmType\" : " + alarm.getAlarm());
+                        command.println("");
                     }
                 });
     }
 
     @Command(name = "list", description = "Lists active alarms.")
-    static final class All extends ClientCommand {
+    static final class ListCommand extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "alarm list command accepts no arguments");
+            requireArgs(0, 0, "alarm list command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            return shown(this, ask(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
+            return printResponse(this, call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
         }
     }
 
@@ -42,18 +42,18 @@ final class AlarmCommands extends CommandGroup {
     static final class Disarm extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "alarm disarm command accepts no arguments");
+            requireArgs(0, 0, "alarm disarm command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            var active = ask(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
+            var active = call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
             var disarmed = AlarmResponse.newBuilder();
             for (var alarm : active.getAlarmsList()) {
                 var request = AlarmRequest.newBuilder()
                         .setAction(AlarmAction.DEACTIVATE)
                         .setMemberID(alarm.getMemberID())
                         .setAlarm(alarm.getAlarm());
-                disarmed.mergeFrom(ask(MaintenanceGrpc.getAlarmMethod(), request.build()));
+                disarmed.mergeFrom(call(MaintenanceGrpc.getAlarmMethod(), request.build()));
             }
-            return shown(this, disarmed.build());
+            return printResponse(this, disarmed.build());
         }
     }
 }

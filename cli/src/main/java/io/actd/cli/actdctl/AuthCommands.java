@@ -20,21 +20,21 @@ final class AuthCommands extends CommandGroup {
     static final class Enable extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "auth enable command does not accept any arguments");
-            AuthEnableResponse answer;
+            requireArgs(0, 0, "auth enable command does not accept any arguments");
+            AuthEnableResponse response;
             try {
-                answer = ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+                response = call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             } catch (RpcException e) {
                 if (!e.text().equals("etcdserver: root user does not have root role")) throw e;
-                giveRole(); // spec CT-22
-                answer = ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+                grantRootRole(); // spec CT-22
+                response = call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             }
-            return done(answer, answer.getHeader(), "Authentication Enabled");
+            return printHeaderOnly(response, response.getHeader(), "Authentication Enabled");
         }
 
-        private void giveRole() {
+        private void grantRootRole() {
             try {
-                ask(
+                call(
                         AuthGrpc.getRoleAddMethod(),
                         AuthRoleAddRequest.newBuilder().setName("root").build());
             } catch (RpcException e) {
@@ -44,7 +44,7 @@ final class AuthCommands extends CommandGroup {
                     .setUser("root")
                     .setRole("root")
                     .build();
-            ask(AuthGrpc.getUserGrantRoleMethod(), grant);
+            call(AuthGrpc.getUserGrantRoleMethod(), grant);
         }
     }
 
@@ -52,9 +52,9 @@ final class AuthCommands extends CommandGroup {
     static final class Disable extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "auth disable command does not accept any arguments");
-            var answer = ask(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
-            return done(answer, answer.getHeader(), "Authentication Disabled");
+            requireArgs(0, 0, "auth disable command does not accept any arguments");
+            var response = call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+            return printHeaderOnly(response, response.getHeader(), "Authentication Disabled");
         }
     }
 
@@ -62,13 +62,13 @@ final class AuthCommands extends CommandGroup {
     static final class Status extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "auth status command does not accept any arguments");
+            requireArgs(0, 0, "auth status command does not accept any arguments");
             requireFormat("simple", "json", "protobuf");
-            var answer = ask(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-            return show(
-                    answer,
-                    () -> line("Authentication Status: " + answer.getEnabled() + "\nAuthRevision: "
-                            + answer.getAuthRevision()),
+            var response = call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+            return printFormatted(
+                    response,
+                    () -> println("Authentication Status: " + response.getEnabled() + "\nAuthRevision: "
+                            + response.getAuthRevision()),
                     null);
         }
     }

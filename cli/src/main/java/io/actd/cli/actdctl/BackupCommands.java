@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
             BackupCommands.Run.class,
             OfflineBackupCommands.Restore.class,
             OfflineBackupCommands.Verify.class,
-            OfflineBackupCommands.Show.class
+            OfflineBackupCommands.ListCommand.class
         })
 final class BackupCommands extends CommandGroup {
     @Command(
@@ -37,10 +37,10 @@ final class BackupCommands extends CommandGroup {
                 "--keep 24h,7d,4w retains all changes of the last 24 hours, 7 daily snapshots and 4 weekly snapshots."
             })
     static final class Run extends ClientCommand {
-        private static final Duration TO_FINISH = Duration.ofSeconds(10);
+        private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
         @Option(names = "--keep", paramLabel = "RULES", description = "retention policy, e.g. 24h,7d,4w (default: all)")
-        String keep = "";
+        String retention = "";
 
         @Option(
                 names = "--snapshot-every",
@@ -50,18 +50,18 @@ final class BackupCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "backup run needs one argument: the directory");
+            requireArgs(1, 1, "backup run needs one argument: the directory");
             var recorder = new BackupRecorder(
                     flags().settings(),
-                    new BackupDirectory(Path.of(words.getFirst())),
+                    new BackupDirectory(Path.of(args.getFirst())),
                     GoText.duration("snapshot-every", snapshotEvery),
-                    keep.isEmpty() ? null : RetentionPolicy.parse(keep),
-                    ClientCommand::complain);
+                    retention.isEmpty() ? null : RetentionPolicy.parse(retention),
+                    ClientCommand::printError);
             var running = Thread.currentThread();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 recorder.stop();
                 try {
-                    running.join(TO_FINISH);
+                    running.join(STOP_TIMEOUT);
                 } catch (InterruptedException e) {
                     // all changes that were synced are safe
                 }

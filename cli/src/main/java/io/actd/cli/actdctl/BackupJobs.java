@@ -33,35 +33,35 @@ import org.jspecify.annotations.Nullable;
  * revision. The last step of each job runs on the recorder's thread.
  */
 final class BackupJobs {
-    private static final Duration PART_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration COMPACTION_EVERY = Duration.ofMinutes(5);
-    private static final Duration AGAIN = Duration.ofSeconds(2);
+    private static final Duration COMPACTION_POLL_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration SHORT_RETRY_DELAY = Duration.ofSeconds(2);
     /** The retry delay after a local failure, such as a full disk or a corrupt snapshot. */
-    private static final Duration LATER = Duration.ofMinutes(1);
+    private static final Duration LONG_RETRY_DELAY = Duration.ofMinutes(1);
 
     /** Appends a message to the current change file. */
     @FunctionalInterface
-    interface Records {
+    interface RecordSink {
         void append(Message message) throws IOException;
     }
 
     /** The last step of a job, which runs on the recorder's thread. */
     @FunctionalInterface
-    private interface Ending {
-        void end(Records records) throws IOException;
+    private interface Completion {
+        void complete(RecordSink records) throws IOException;
     }
 
     private final RpcClient.Settings settings;
     private final BackupDirectory backup;
     private final Duration snapshotEvery;
-    private final @Nullable RetentionPolicy keep;
+    private final @Nullable RetentionPolicy retention;
     private final Consumer<String> log;
     private @Nullable BackupSeries series;
     private long firstRevision;
     private Instant snapshotDue = Instant.MAX;
     private Instant compactionDue = Instant.MAX;
-    private @Nullable FutureTask<Ending> underWay;
+    private @Nullable FutureTask<Completion> runningJob;
 
     /**
      * @param snapshotEvery zero to take only the first snapshot of each series
@@ -70,28 +70,28 @@ final class BackupJobs {
             RpcClient.Settings settings,
             BackupDirectory backup,
             Duration snapshotEvery,
-            @Nullable RetentionPolicy keep,
+            @Nullable RetentionPolicy retention,
             Consumer<String> log) {
         this.settings = settings;
         this.backup = backup;
         this.snapshotEvery = snapshotEvery;
-        this.keep = keep;
+        this.retention = retention;
         this.log = log;
     }
 
     /** Starts a new series, which immediately needs a snapshot at or after this revision. */
-    void begin(BackupSeries begun, long revision) {
-        series = begun;
+    void begin(BackupSeries newSeries, long revision) {
+        series = newSeries;
         firstRevision = revision;
         snapshotDue = Instant.now();
         compactionDue = snapshotDue;
     }
 
     /** Resumes a series from an earlier run, and schedules the next snapshot relative to its last one. */
-    void goOn(BackupSeries begun) {
-        begin(begun, begun.changes().getFirst().firstRevision() - 1);
-        if (!begun.snapshots().isEmpty()) {
-            snapshotDue = nextAfter(begun.snapshots().getLast().time());
+    void resume(BackupSeries newSeries) {
+        begin(newSeries, newSeries.changes().getFirst().firstRevision() - 1);
+        if (!newSeries.snapshots().isEmpty()) {
+            snapshotDue = nextAfter(newSeries.snapshots().getLast().time());
         }
     }
 
@@ -100,62 +100,62 @@ final class BackupJobs {
     }
 
     /** Starts a job that is due, or runs the last step of a finished job. */
-    void tend(Records records) throws IOException {
+    void poll(RecordSink records) throws IOException {
         var now = Instant.now();
-        if (underWay == null && !now.isBefore(snapshotDue)) {
+        if (runningJob == null && !now.isBefore(snapshotDue)) {
             snapshotDue = nextAfter(now);
             var to = Objects.requireNonNull(series);
             begin(() -> snapshot(to, now));
-        } else if (underWay == null && !now.isBefore(compactionDue)) {
-            compactionDue = now.plus(COMPACTION_EVERY);
+        } else if (runningJob == null && !now.isBefore(compactionDue)) {
+            compactionDue = now.plus(COMPACTION_POLL_INTERVAL);
             begin(this::compaction);
-        } else if (underWay != null && underWay.isDone()) {
-            var done = underWay;
-            underWay = null;
-            end(done, records);
+        } else if (runningJob != null && runningJob.isDone()) {
+            var finished = runningJob;
+            runningJob = null;
+            complete(finished, records);
         }
     }
 
-    private void begin(Callable<Ending> chore) {
-        underWay = new FutureTask<>(chore);
-        var thread = new Thread(underWay, "backup-job");
+    private void begin(Callable<Completion> job) {
+        runningJob = new FutureTask<>(job);
+        var thread = new Thread(runningJob, "backup-job");
         thread.setDaemon(true);
         thread.start();
     }
 
     /** Runs the last step of a job. If the job failed, a new snapshot is tried later; changes are still saved meanwhile. */
-    private void end(FutureTask<Ending> done, Records records) throws IOException {
+    private void complete(FutureTask<Completion> finished, RecordSink records) throws IOException {
         try {
-            done.get().end(records);
+            finished.get().complete(records);
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             boolean isServer = cause instanceof RpcException;
             var reason = isServer ? cause.getMessage() : CommandRunner.reason(cause);
             log.accept("failed to save a snapshot: " + reason + "; retrying");
-            snapshotDue = Instant.now().plus(isServer ? AGAIN : LATER);
+            snapshotDue = Instant.now().plus(isServer ? SHORT_RETRY_DELAY : LONG_RETRY_DELAY);
         } catch (InterruptedException e) {
             throw new RpcException(RpcException.CANCELLED, "interrupted");
         }
     }
 
-    private Ending snapshot(BackupSeries to, Instant time) throws IOException {
-        var part = backup.newSnapshot();
-        try (var remote = new RpcClient(settings)) {
-            SnapshotCommands.Save.save(remote, part, PART_TIMEOUT.toNanos());
+    private Completion snapshot(BackupSeries to, Instant time) throws IOException {
+        var part = backup.tempSnapshot();
+        try (var client = new RpcClient(settings)) {
+            SnapshotCommands.Save.save(client, part, CHUNK_TIMEOUT.toNanos());
             long revision = SnapshotVerifier.revision(part);
-            var hash = hash(remote, revision);
-            return records -> adopt(to, time, revision, hash, records);
+            var hash = hash(client, revision);
+            return records -> addSnapshot(to, time, revision, hash, records);
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);
             throw e;
         }
     }
 
-    private static @Nullable HashKVResponse hash(RpcClient remote, long revision) {
+    private static @Nullable HashKVResponse hash(RpcClient client, long revision) {
         try {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
             // Before etcd 3.6, the response does not contain the revision of the hash.
-            return remote.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT).toBuilder()
+            return client.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT).toBuilder()
                     .setHashRevision(revision)
                     .build();
         } catch (RpcException e) {
@@ -163,34 +163,35 @@ final class BackupJobs {
         }
     }
 
-    private void adopt(BackupSeries to, Instant time, long revision, @Nullable HashKVResponse hash, Records records)
+    private void addSnapshot(
+            BackupSeries to, Instant time, long revision, @Nullable HashKVResponse hash, RecordSink records)
             throws IOException {
         if (!to.equals(series) || revision < firstRevision) {
             // The snapshot belongs to an older series, or the server lagged behind.
-            Files.delete(backup.newSnapshot());
-            snapshotDue = Instant.now().plus(AGAIN);
+            Files.delete(backup.tempSnapshot());
+            snapshotDue = Instant.now().plus(SHORT_RETRY_DELAY);
             return;
         }
-        long bytes = Files.size(backup.newSnapshot());
-        backup.adopt(to, time, revision);
+        long bytes = Files.size(backup.tempSnapshot());
+        backup.addSnapshot(to, time, revision);
         if (hash != null) records.append(hash);
         log.accept("saved a snapshot of revision " + revision + ", " + ByteSizes.text(bytes));
-        if (keep != null) backup.delete(keep.unneeded(backup.series(), Instant.now()));
+        if (retention != null) backup.delete(retention.expiredFiles(backup.series(), Instant.now()));
     }
 
     /**
      * Fetches the compact revision: the server cancels a watch from revision 1, and reports that revision in the
      * response.
      */
-    private Ending compaction() {
+    private Completion compaction() {
         var key = ByteString.copyFrom(new byte[1]);
         var watch = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(1);
-        try (var remote = new RpcClient(settings);
-                var stream = remote.stream(WatchGrpc.getWatchMethod())) {
+        try (var client = new RpcClient(settings);
+                var stream = client.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
             while (true) {
-                var answer = stream.next(AGAIN.toNanos());
-                if (answer != null && answer.getCanceled()) return records -> records.append(answer);
+                var response = stream.next(SHORT_RETRY_DELAY.toNanos());
+                if (response != null && response.getCanceled()) return records -> records.append(response);
             }
         } catch (RpcException e) {
             return records -> {}; // nothing is compacted

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * series starts with a snapshot.
  */
 final class BackupRecorder {
-    private static final long FILE_BYTES = 32 << 20;
-    private static final long FILE_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long MAX_FILE_BYTES = 32 << 20;
+    private static final long MAX_FILE_AGE_MILLIS = Duration.ofHours(1).toMillis();
     private static final long FORCE_NANOS = 250_000_000;
     private static final long TICK_NANOS = 200_000_000;
     /**
@@ -54,24 +54,24 @@ final class BackupRecorder {
      */
     private static final long IDLE_NANOS = 2_000_000_000;
 
-    private static final long SILENT_NANOS = 20_000_000_000L;
-    private static final long PAUSE_MILLIS = 500;
-    private static final int LEASES_AT_ONCE = 64;
-    private static final int KNOWN_LEASES = 100_000;
+    private static final long RESPONSE_TIMEOUT_NANOS = 20_000_000_000L;
+    private static final long RETRY_DELAY_MILLIS = 500;
+    private static final int LEASE_BATCH_SIZE = 64;
+    private static final int MAX_KNOWN_LEASES = 100_000;
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
-    private static final class HistoryBroken extends Exception {
+    private static final class HistoryGapException extends Exception {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        HistoryBroken(String text) {
+        HistoryGapException(String text) {
             super(text, null, false, false);
         }
     }
 
     private final BackupDirectory backup;
     private final Consumer<String> log;
-    private final BackupJobs chores;
+    private final BackupJobs jobs;
     private RpcClient.Settings settings;
     private volatile boolean stopped;
 
@@ -87,17 +87,17 @@ final class BackupRecorder {
     private boolean inRevision;
     private final Set<Long> knownLeases = new HashSet<>();
 
-    /** @param keep null to keep all files */
+    /** @param retention null to keep all files */
     BackupRecorder(
             RpcClient.Settings settings,
             BackupDirectory backup,
             Duration snapshotEvery,
-            @Nullable RetentionPolicy keep,
+            @Nullable RetentionPolicy retention,
             Consumer<String> log) {
         this.settings = settings;
         this.backup = backup;
         this.log = log;
-        this.chores = new BackupJobs(settings, backup, snapshotEvery, keep, log);
+        this.jobs = new BackupJobs(settings, backup, snapshotEvery, retention, log);
     }
 
     /** Makes {@link #run} finish its file and return. Thread-safe. */
@@ -113,18 +113,18 @@ final class BackupRecorder {
     void run() throws IOException {
         try (var lock = backup.lock()) {
             resume();
-            var complaint = "";
+            var lastError = "";
             while (!stopped) {
-                try (var remote = new RpcClient(settings)) {
-                    follow(remote);
-                } catch (HistoryBroken e) {
+                try (var client = new RpcClient(settings)) {
+                    follow(client);
+                } catch (HistoryGapException e) {
                     log.accept(e.getMessage() + "; starting a new series with a snapshot");
                     finishFile();
                     series = null;
                 } catch (RpcException e) {
                     if (created == null || e.text().contains("permission denied")) throw e;
-                    if (!e.text().equals(complaint)) log.accept(e.text() + "; retrying");
-                    complaint = e.text();
+                    if (!e.text().equals(lastError)) log.accept(e.text() + "; retrying");
+                    lastError = e.text();
                     settings = settings.rotated();
                     pause();
                 }
@@ -137,14 +137,14 @@ final class BackupRecorder {
 
     private static void pause() {
         try {
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(RETRY_DELAY_MILLIS);
         } catch (InterruptedException e) {
             throw new RpcException(RpcException.CANCELLED, "interrupted");
         }
     }
 
     private void resume() throws IOException {
-        backup.finishLeft();
+        backup.recoverUnfinished();
         var all = backup.series();
         if (all.isEmpty()) return;
         var last = all.getLast();
@@ -155,7 +155,7 @@ final class BackupRecorder {
             lastMillis = reader.millis();
         }
         series = last;
-        chores.goOn(last);
+        jobs.resume(last);
     }
 
     private void finishFile() throws IOException {
@@ -171,57 +171,57 @@ final class BackupRecorder {
         return lastMillis;
     }
 
-    private void follow(RpcClient remote) throws IOException, HistoryBroken {
+    private void follow(RpcClient client) throws IOException, HistoryGapException {
         var head = RangeRequest.newBuilder().setKey(ALL).setCountOnly(true).build();
-        long revision = remote.call(KVGrpc.getRangeMethod(), head).getHeader().getRevision();
+        long revision = client.call(KVGrpc.getRangeMethod(), head).getHeader().getRevision();
         if (series == null) {
-            series = backup.begin(Instant.ofEpochMilli(now()));
+            series = backup.createSeries(Instant.ofEpochMilli(now()));
             revisions = new RevisionTracker(revision);
-            chores.begin(series, revision);
-        } else if (revision < revisions.whole()) {
-            throw new HistoryBroken("the store is at revision " + revision + " and was at " + revisions.whole()
-                    + " before: it was restored from a backup");
+            jobs.begin(series, revision);
+        } else if (revision < revisions.lastComplete()) {
+            throw new HistoryGapException("the store is at revision " + revision + " and was at "
+                    + revisions.lastComplete() + " before: it was restored from a backup");
         }
         knownLeases.clear();
-        try (var stream = remote.stream(WatchGrpc.getWatchMethod(), "hasleader", "true")) {
+        try (var stream = client.stream(WatchGrpc.getWatchMethod(), "hasleader", "true")) {
             var watch = WatchCreateRequest.newBuilder()
                     .setKey(ALL)
                     .setRangeEnd(ALL)
-                    .setStartRevision(Math.max(1, revisions.whole()))
+                    .setStartRevision(Math.max(1, revisions.lastComplete()))
                     .setFragment(true);
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
-            save(remote, stream);
+            save(client, stream);
         }
     }
 
-    private void save(RpcClient remote, RpcStream<WatchRequest, WatchResponse> stream)
-            throws IOException, HistoryBroken {
-        long heardNanos = System.nanoTime();
-        long askedNanos = heardNanos;
+    private void save(RpcClient client, RpcStream<WatchRequest, WatchResponse> stream)
+            throws IOException, HistoryGapException {
+        long receivedNanos = System.nanoTime();
+        long requestedNanos = receivedNanos;
         long unforcedNanos = 0;
         boolean unforced = false;
         boolean compared = false;
         while (!stopped) {
-            chores.tend(this::append);
-            var answer = next(stream, unforced ? 0 : TICK_NANOS);
+            jobs.poll(this::append);
+            var response = next(stream, unforced ? 0 : TICK_NANOS);
             long nanos = System.nanoTime();
-            if (unforced && (answer == null || nanos - unforcedNanos > FORCE_NANOS)) {
+            if (unforced && (response == null || nanos - unforcedNanos > FORCE_NANOS)) {
                 Objects.requireNonNull(file).force();
                 unforced = false;
             }
-            if (answer != null) {
-                heardNanos = nanos;
-                if (!compared && answer.getEventsCount() > 0) {
-                    requireSameHistory(answer);
+            if (response != null) {
+                receivedNanos = nanos;
+                if (!compared && response.getEventsCount() > 0) {
+                    requireSameHistory(response);
                     compared = true;
                 }
-                take(remote, answer);
+                onResponse(client, response);
                 if (!unforced) unforcedNanos = nanos;
-                unforced |= answer.getEventsCount() > 0;
-            } else if (nanos - heardNanos > SILENT_NANOS) {
+                unforced |= response.getEventsCount() > 0;
+            } else if (nanos - receivedNanos > RESPONSE_TIMEOUT_NANOS) {
                 throw new RpcException(RpcException.UNAVAILABLE, "the server is not responding");
-            } else if (nanos - Math.max(heardNanos, askedNanos) > IDLE_NANOS) {
-                askedNanos = nanos;
+            } else if (nanos - Math.max(receivedNanos, requestedNanos) > IDLE_NANOS) {
+                requestedNanos = nanos;
                 var progress = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
                 stream.send(progress.build(), false);
             }
@@ -231,49 +231,49 @@ final class BackupRecorder {
     /** Returns the next response, or null on timeout. */
     static @Nullable WatchResponse next(RpcStream<WatchRequest, WatchResponse> stream, long nanos) {
         try {
-            var answer = stream.next(nanos);
-            if (answer == null) throw new RpcException(RpcException.UNAVAILABLE, "the server closed the watch");
-            return answer;
+            var response = stream.next(nanos);
+            if (response == null) throw new RpcException(RpcException.UNAVAILABLE, "the server closed the watch");
+            return response;
         } catch (RpcException e) {
             if (e.code() == RpcException.DEADLINE_EXCEEDED) return null;
             throw e;
         }
     }
 
-    private void requireSameHistory(WatchResponse answer) throws HistoryBroken {
+    private void requireSameHistory(WatchResponse response) throws HistoryGapException {
         var before = revisions.lastChange();
-        Event told = null;
-        for (var event : answer.getEventsList()) {
-            if (event.getKv().getModRevision() == revisions.whole()) told = event;
+        Event current = null;
+        for (var event : response.getEventsList()) {
+            if (event.getKv().getModRevision() == revisions.lastComplete()) current = event;
         }
-        if (before == null || told == null || answer.getFragment() || before.equals(told)) return;
-        throw new HistoryBroken("revision " + revisions.whole() + " has changed: the store was restored");
+        if (before == null || current == null || response.getFragment() || before.equals(current)) return;
+        throw new HistoryGapException("revision " + revisions.lastComplete() + " has changed: the store was restored");
     }
 
-    private void take(RpcClient remote, WatchResponse answer) throws IOException, HistoryBroken {
-        if (answer.getCanceled()) throw canceled(answer);
-        if (answer.getCreated()) {
-            requireCluster(answer.getHeader().getClusterId());
-            created = answer;
+    private void onResponse(RpcClient client, WatchResponse response) throws IOException, HistoryGapException {
+        if (response.getCanceled()) throw canceled(response);
+        if (response.getCreated()) {
+            requireCluster(response.getHeader().getClusterId());
+            created = response;
         }
-        boolean full = file != null && (file.bytes() >= FILE_BYTES || now() - fileMillis >= FILE_MILLIS);
+        boolean full = file != null && (file.bytes() >= MAX_FILE_BYTES || now() - fileMillis >= MAX_FILE_AGE_MILLIS);
         if (full && !inRevision) finishFile();
         if (file == null) beginFile();
-        saveLeases(remote, answer);
+        saveLeases(client, response);
         try {
-            revisions.add(answer, (event, sub) -> {});
-        } catch (RevisionTracker.Missing e) {
-            throw new HistoryBroken(String.valueOf(e.getMessage()));
+            revisions.add(response, (event, sub) -> {});
+        } catch (RevisionTracker.MissingRevisionException e) {
+            throw new HistoryGapException(String.valueOf(e.getMessage()));
         }
-        inRevision = answer.getFragment();
-        append(answer);
+        inRevision = response.getFragment();
+        append(response);
     }
 
-    private HistoryBroken canceled(WatchResponse answer) {
-        if (answer.getCompactRevision() == 0)
-            throw new RpcException(RpcException.UNAVAILABLE, answer.getCancelReason());
-        return new HistoryBroken("changes after revision " + revisions.whole() + " were compacted (at "
-                + answer.getCompactRevision() + ") before they could be saved");
+    private HistoryGapException canceled(WatchResponse response) {
+        if (response.getCompactRevision() == 0)
+            throw new RpcException(RpcException.UNAVAILABLE, response.getCancelReason());
+        return new HistoryGapException("changes after revision " + revisions.lastComplete() + " were compacted (at "
+                + response.getCompactRevision() + ") before they could be saved");
     }
 
     private void requireCluster(long id) {
@@ -286,8 +286,8 @@ final class BackupRecorder {
 
     private void beginFile() throws IOException {
         fileMillis = now();
-        file = BackupDirectory.changes(
-                Objects.requireNonNull(series), Instant.ofEpochMilli(fileMillis), revisions.whole() + 1);
+        file = BackupDirectory.createChangeFile(
+                Objects.requireNonNull(series), Instant.ofEpochMilli(fileMillis), revisions.lastComplete() + 1);
         append(Objects.requireNonNull(created));
     }
 
@@ -296,20 +296,20 @@ final class BackupRecorder {
     }
 
     /** Saves the granted TTL of each new lease, because events do not contain it. */
-    private void saveLeases(RpcClient remote, WatchResponse answer) throws IOException {
+    private void saveLeases(RpcClient client, WatchResponse response) throws IOException {
         List<LeaseTimeToLiveRequest> unknown = new ArrayList<>();
-        for (var event : answer.getEventsList()) {
+        for (var event : response.getEventsList()) {
             long lease = event.getKv().getLease();
             if (lease != 0 && knownLeases.add(lease)) {
                 unknown.add(LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
             }
         }
-        for (int from = 0; from < unknown.size(); from += LEASES_AT_ONCE) {
-            var some = unknown.subList(from, Math.min(unknown.size(), from + LEASES_AT_ONCE));
-            for (var lease : remote.callAll(LeaseGrpc.getLeaseTimeToLiveMethod(), some)) {
+        for (int from = 0; from < unknown.size(); from += LEASE_BATCH_SIZE) {
+            var some = unknown.subList(from, Math.min(unknown.size(), from + LEASE_BATCH_SIZE));
+            for (var lease : client.callAll(LeaseGrpc.getLeaseTimeToLiveMethod(), some)) {
                 if (lease.getGrantedTTL() > 0) append(lease);
             }
         }
-        if (knownLeases.size() > KNOWN_LEASES) knownLeases.clear();
+        if (knownLeases.size() > MAX_KNOWN_LEASES) knownLeases.clear();
     }
 }

@@ -72,7 +72,7 @@ final class CheckCommands extends CommandGroup {
                     .setRangeEnd(range.end())
                     .setCountOnly(true)
                     .build();
-            if (ask(KVGrpc.getRangeMethod(), request).getCount() == 0) return;
+            if (call(KVGrpc.getRangeMethod(), request).getCount() == 0) return;
             throw new CommandException(
                     PREFIX_IN_USE,
                     "prefix \"" + prefix + "\" has keys. Delete with 'actdctl del --prefix " + prefix + "' first.");
@@ -89,9 +89,9 @@ final class CheckCommands extends CommandGroup {
             for (int i = 0; i < load().clients; i++) {
                 var own = random.split();
                 threads.add(Thread.startVirtualThread(() -> {
-                    try (var remote = new RpcClient(settings)) {
+                    try (var client = new RpcClient(settings)) {
                         while (problem[0] == null && more.test(next.getAndIncrement())) {
-                            took.add(put(remote, prefix, own, valueBytes));
+                            took.add(put(client, prefix, own, valueBytes));
                         }
                     } catch (RpcException e) {
                         problem[0] = e;
@@ -107,15 +107,15 @@ final class CheckCommands extends CommandGroup {
             return List.copyOf(took);
         }
 
-        private static double put(RpcClient remote, String prefix, SplittableRandom random, int valueBytes) {
+        private static double put(RpcClient client, String prefix, SplittableRandom random, int valueBytes) {
             var key = new byte[Math.max(1, 256 - prefix.length())];
             random.nextBytes(key);
             var put = PutRequest.newBuilder()
                     .setKey(bytes(prefix).concat(ByteString.copyFrom(key)))
                     .setValue(ByteString.copyFrom(new byte[valueBytes]));
-            long begun = System.nanoTime();
-            remote.call(KVGrpc.getPutMethod(), put.build());
-            return (System.nanoTime() - begun) / 1e9;
+            long started = System.nanoTime();
+            client.call(KVGrpc.getPutMethod(), put.build());
+            return (System.nanoTime() - started) / 1e9;
         }
 
         final void cleanUp(String prefix) {
@@ -124,7 +124,7 @@ final class CheckCommands extends CommandGroup {
                     .setKey(range.key())
                     .setRangeEnd(range.end())
                     .build();
-            long revision = remote().call(KVGrpc.getDeleteRangeMethod(), delete, Duration.ofMinutes(1))
+            long revision = client().call(KVGrpc.getDeleteRangeMethod(), delete, Duration.ofMinutes(1))
                     .getHeader()
                     .getRevision();
             if (autoCompact) {
@@ -132,10 +132,10 @@ final class CheckCommands extends CommandGroup {
                         .setRevision(revision)
                         .setPhysical(true)
                         .build();
-                remote().call(KVGrpc.getCompactMethod(), compact, Duration.ZERO);
+                client().call(KVGrpc.getCompactMethod(), compact, Duration.ZERO);
             }
             if (autoDefrag) {
-                remote().call(
+                client().call(
                                 MaintenanceGrpc.getDefragmentMethod(),
                                 DefragmentRequest.getDefaultInstance(),
                                 Duration.ZERO);
@@ -147,7 +147,9 @@ final class CheckCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "perf", description = "Writes keys at a fixed rate for a minute, and checks throughput and latency.")
+    @Command(
+            name = "perf",
+            description = "Writes keys at a fixed rate for a minute, and checks throughput and latency.")
     static final class Perf extends Check {
         private static final int SECONDS = 60;
 
@@ -158,15 +160,15 @@ final class CheckCommands extends CommandGroup {
         int run() {
             var load = load();
             requireEmpty(prefix);
-            long begun = System.nanoTime();
+            long started = System.nanoTime();
             List<Double> took;
             try (var progress = new ProgressBar("putting", (long) SECONDS * load.rate * 1024)) {
                 took = puts(prefix, 1024, number -> {
                     synchronized (progress) {
                         progress.add(1024);
                     }
-                    return await(begun + number * 1_000_000_000 / load.rate)
-                            && System.nanoTime() - begun < SECONDS * 1e9;
+                    return await(started + number * 1_000_000_000 / load.rate)
+                            && System.nanoTime() - started < SECONDS * 1e9;
                 });
             }
             cleanUp(prefix);
@@ -179,15 +181,17 @@ final class CheckCommands extends CommandGroup {
             long rate = Math.round((double) took.size() / SECONDS);
             boolean fast = rate >= load.rate * 0.9;
             boolean steady = slowest <= SLOWEST_SECONDS && deviation <= DEVIATION_SECONDS;
-            line(
+            println(
                     fast
                             ? "PASS: Throughput is " + rate + " writes/s"
                             : "FAIL: Throughput too low: " + rate + " writes/s");
-            line((slowest <= SLOWEST_SECONDS ? "PASS: Slowest request took " : "FAIL: Slowest request took too long: ")
+            println((slowest <= SLOWEST_SECONDS
+                            ? "PASS: Slowest request took "
+                            : "FAIL: Slowest request took too long: ")
                     + seconds(slowest));
-            line((deviation <= DEVIATION_SECONDS ? "PASS: Stddev is " : "FAIL: Stddev too high: ")
+            println((deviation <= DEVIATION_SECONDS ? "PASS: Stddev is " : "FAIL: Stddev too high: ")
                     + seconds(deviation));
-            line(fast && steady ? "PASS" : "FAIL");
+            println(fast && steady ? "PASS" : "FAIL");
             return fast && steady ? 0 : CommandException.ERROR;
         }
 
@@ -212,13 +216,13 @@ final class CheckCommands extends CommandGroup {
             var load = load();
             requireEmpty(prefix);
             double before = residentBytes();
-            line("Start data scale check for work load [" + load.limit + " key-value pairs, 1024 bytes per key-value, "
-                    + load.clients + " concurrent clients].");
+            println("Start data scale check for work load [" + load.limit
+                    + " key-value pairs, 1024 bytes per key-value, " + load.clients + " concurrent clients].");
             flush();
             puts(prefix, 1024 - 256, number -> number < load.limit);
             double after = residentBytes();
             cleanUp(prefix);
-            line(String.format(
+            println(String.format(
                     Locale.ROOT, "PASS: Approximate system memory used : %.2f MB.", Math.max(0, after - before) / 1e6));
             return 0;
         }
@@ -240,7 +244,8 @@ final class CheckCommands extends CommandGroup {
                         .filter(line -> line.startsWith("process_resident_memory_bytes "))
                         .mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
                         .findFirst()
-                        .orElseThrow(() -> CommandException.error(endpoint + "/metrics has no process_resident_memory_bytes"));
+                        .orElseThrow(() ->
+                                CommandException.error(endpoint + "/metrics has no process_resident_memory_bytes"));
             } catch (IOException e) {
                 throw CommandException.error("cannot read " + endpoint + "/metrics: " + e.getMessage());
             } catch (InterruptedException e) {

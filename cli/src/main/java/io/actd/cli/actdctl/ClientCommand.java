@@ -23,16 +23,16 @@ import picocli.CommandLine.Spec;
 /** The base class of commands that call the servers and print the response in the requested format. */
 abstract class ClientCommand implements Callable<Integer> {
     private static final List<String> FORMATS = List.of("fields", "json", "protobuf", "simple", "table");
-    private static final ByteString NEXT = ByteString.copyFrom(new byte[] {0});
+    private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[] {0});
 
     @Spec
     @Nullable
     CommandSpec spec;
 
     @Parameters(arity = "0..*", hidden = true)
-    List<String> words = List.of();
+    List<String> args = List.of();
 
-    private @Nullable RpcClient remote;
+    private @Nullable RpcClient client;
 
     /** Runs the command, and returns the exit status. */
     abstract int run();
@@ -45,13 +45,13 @@ abstract class ClientCommand implements Callable<Integer> {
             return run();
         } catch (RpcException e) {
             throw CommandException.error(e.text());
-        } catch (RpcClient.LoginFailed e) {
+        } catch (RpcClient.AuthenticationException e) {
             throw new CommandException(2, String.valueOf(e.getMessage()));
         } catch (UncheckedIOException e) {
             if (!CommandRunner.reason(e).equals("Broken pipe")) throw e;
             return 0; // the reader has closed the pipe
         } finally {
-            if (remote != null) remote.close();
+            if (client != null) client.close();
         }
     }
 
@@ -63,13 +63,13 @@ abstract class ClientCommand implements Callable<Integer> {
         return flags().writeOut;
     }
 
-    final RpcClient remote() {
-        if (remote == null) remote = new RpcClient(flags().settings());
-        return remote;
+    final RpcClient client() {
+        if (client == null) client = new RpcClient(flags().settings());
+        return client;
     }
 
-    final <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
-        return remote().call(method, request);
+    final <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        return client().call(method, request);
     }
 
     // ---- output
@@ -86,7 +86,7 @@ abstract class ClientCommand implements Callable<Integer> {
         print(ByteString.copyFrom(text, StandardCharsets.UTF_8));
     }
 
-    final void line(Object text) {
+    final void println(Object text) {
         print(text + "\n");
     }
 
@@ -99,7 +99,7 @@ abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    static void complain(String text) {
+    static void printError(String text) {
         System.err.println(text);
     }
 
@@ -113,11 +113,11 @@ abstract class ClientCommand implements Callable<Integer> {
     /**
      * Prints a response in the requested format; {@code fields} is null if the command does not support that format.
      */
-    final int show(Message answer, Runnable simple, @Nullable Runnable fields) {
+    final int printFormatted(Message response, Runnable simple, @Nullable Runnable fields) {
         switch (format()) {
             case "simple" -> simple.run();
-            case "json" -> line(GoJson.of(answer));
-            case "protobuf" -> print(answer.toByteString());
+            case "json" -> println(GoJson.of(response));
+            case "protobuf" -> print(response.toByteString());
             case "fields" -> Objects.requireNonNull(fields).run();
             default ->
                 throw new CommandException(CommandException.BAD_VALUE, format() + " not supported as output format");
@@ -126,35 +126,37 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Prints a response that has only a header. */
-    final int done(Message answer, ResponseHeader header, String simple) {
+    final int printHeaderOnly(Message response, ResponseHeader header, String simple) {
         requireFormat("simple", "json", "protobuf", "fields");
-        return show(answer, () -> line(simple), () -> fields(header));
+        return printFormatted(response, () -> println(simple), () -> printFields(header));
     }
 
     final String idText(long id) {
         return flags().hex ? Long.toHexString(id) : Long.toUnsignedString(id);
     }
 
-    final void fields(ResponseHeader header) {
-        line("\"ClusterID\" : " + idText(header.getClusterId()));
-        line("\"MemberID\" : " + idText(header.getMemberId()));
-        if (header.getRevision() > 0) line("\"Revision\" : " + header.getRevision());
-        line("\"RaftTerm\" : " + Long.toUnsignedString(header.getRaftTerm()));
+    final void printFields(ResponseHeader header) {
+        println("\"ClusterID\" : " + idText(header.getClusterId()));
+        println("\"MemberID\" : " + idText(header.getMemberId()));
+        if (header.getRevision() > 0) println("\"Revision\" : " + header.getRevision());
+        println("\"RaftTerm\" : " + Long.toUnsignedString(header.getRaftTerm()));
     }
 
-    final void fields(String prefix, KeyValue pair) {
-        line("\"" + prefix + "Key\" : " + GoText.quoted(pair.getKey()));
-        line("\"" + prefix + "CreateRevision\" : " + pair.getCreateRevision());
-        line("\"" + prefix + "ModRevision\" : " + pair.getModRevision());
-        line("\"" + prefix + "Version\" : " + pair.getVersion());
-        line("\"" + prefix + "Value\" : " + GoText.quoted(pair.getValue()));
-        line("\"" + prefix + "Lease\" : "
-                + (flags().hex ? "%016x".formatted(pair.getLease()) : Long.toString(pair.getLease())));
+    final void printFields(String prefix, KeyValue printKeyValue) {
+        println("\"" + prefix + "Key\" : " + GoText.quote(printKeyValue.getKey()));
+        println("\"" + prefix + "CreateRevision\" : " + printKeyValue.getCreateRevision());
+        println("\"" + prefix + "ModRevision\" : " + printKeyValue.getModRevision());
+        println("\"" + prefix + "Version\" : " + printKeyValue.getVersion());
+        println("\"" + prefix + "Value\" : " + GoText.quote(printKeyValue.getValue()));
+        println("\"" + prefix + "Lease\" : "
+                + (flags().hex
+                        ? "%016x".formatted(printKeyValue.getLease())
+                        : Long.toString(printKeyValue.getLease())));
     }
 
-    final void pair(KeyValue pair, boolean valueOnly) {
-        if (!valueOnly) bytes(pair.getKey());
-        bytes(pair.getValue());
+    final void printKeyValue(KeyValue printKeyValue, boolean valueOnly) {
+        if (!valueOnly) bytes(printKeyValue.getKey());
+        bytes(printKeyValue.getValue());
     }
 
     final void bytes(ByteString bytes) {
@@ -166,8 +168,8 @@ abstract class ClientCommand implements Callable<Integer> {
     // ---- input
 
     /** Returns the raw bytes of an argument; keys need not be text. */
-    static ByteString bytes(String word) {
-        return RawArguments.bytes(word);
+    static ByteString bytes(String arg) {
+        return RawArguments.bytes(arg);
     }
 
     /** The end of the range of all keys with this prefix. */
@@ -178,24 +180,24 @@ abstract class ClientCommand implements Callable<Integer> {
                 return prefix.substring(0, i).concat(ByteString.copyFrom(new byte[] {(byte) (last + 1)}));
             }
         }
-        return NEXT;
+        return ZERO_BYTE;
     }
 
     /** A key range, derived from the positional arguments, {@code --prefix} and {@code --from-key}. */
     record Range(ByteString key, ByteString end) {
-        static Range of(List<String> words, boolean prefix, boolean fromKey) {
-            var key = bytes(words.getFirst());
-            if (prefix) return key.isEmpty() ? new Range(NEXT, NEXT) : new Range(key, prefixEnd(key));
-            if (fromKey) return new Range(key.isEmpty() ? NEXT : key, NEXT);
-            return new Range(key, words.size() > 1 ? bytes(words.get(1)) : ByteString.EMPTY);
+        static Range of(List<String> args, boolean prefix, boolean fromKey) {
+            var key = bytes(args.getFirst());
+            if (prefix) return key.isEmpty() ? new Range(ZERO_BYTE, ZERO_BYTE) : new Range(key, prefixEnd(key));
+            if (fromKey) return new Range(key.isEmpty() ? ZERO_BYTE : key, ZERO_BYTE);
+            return new Range(key, args.size() > 1 ? bytes(args.get(1)) : ByteString.EMPTY);
         }
     }
 
-    static CommandException bad(String text) {
+    static CommandException badArguments(String text) {
         return CommandException.badArguments(text);
     }
 
-    final void requireWords(int least, int most, String complaint) {
-        if (words.size() < least || words.size() > most) throw bad(complaint);
+    final void requireArgs(int min, int max, String errorMessage) {
+        if (args.size() < min || args.size() > max) throw badArguments(errorMessage);
     }
 }

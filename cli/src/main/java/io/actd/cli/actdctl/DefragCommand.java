@@ -13,15 +13,15 @@ final class DefragCommand extends PerEndpointCommand {
     int run() {
         boolean failed = false;
         for (var server : servers()) {
-            long begun = System.nanoTime();
+            long started = System.nanoTime();
             var member = "etcd member[" + server.name() + "]. took ";
-            try (var remote = server.remote()) {
+            try (var client = server.client()) {
                 var timeout = flags().commandTimeout == null ? Duration.ofSeconds(60) : flags().timeout();
-                remote.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(), timeout);
-                line("Finished defragmenting " + member + GoText.duration(System.nanoTime() - begun));
+                client.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(), timeout);
+                println("Finished defragmenting " + member + GoText.duration(System.nanoTime() - started));
             } catch (RpcException e) {
                 failed = true;
-                complain("Failed to defragment " + member + GoText.duration(System.nanoTime() - begun) + ". ("
+                printError("Failed to defragment " + member + GoText.duration(System.nanoTime() - started) + ". ("
                         + e.text() + ")");
             }
         }

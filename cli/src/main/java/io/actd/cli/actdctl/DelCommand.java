@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 @Command(name = "del", description = "Deletes a key or a range of keys: del KEY [END].")
 final class DelCommand extends ClientCommand {
-    private static final long TIME_TO_THINK_MILLIS = 2000;
+    private static final long WARNING_DELAY_MILLIS = 2000;
 
     @Option(names = "--prefix", description = "selects all keys with this prefix")
     boolean prefix;
@@ -23,12 +23,13 @@ final class DelCommand extends ClientCommand {
     boolean range;
 
     DeleteRangeRequest request() {
-        requireWords(1, 2, "del command needs one argument as key and an optional argument as range_end");
-        if (prefix && fromKey) throw bad("`--prefix` and `--from-key` cannot be set at the same time, choose one");
-        if (words.size() > 1 && (prefix || fromKey)) {
-            throw bad("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+        requireArgs(1, 2, "del command needs one argument as key and an optional argument as range_end");
+        if (prefix && fromKey)
+            throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+        if (args.size() > 1 && (prefix || fromKey)) {
+            throw badArguments("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
         }
-        var keys = Range.of(words, prefix, fromKey);
+        var keys = Range.of(args, prefix, fromKey);
         return DeleteRangeRequest.newBuilder()
                 .setKey(keys.key())
                 .setRangeEnd(keys.end())
@@ -40,32 +41,32 @@ final class DelCommand extends ClientCommand {
     int run() {
         requireFormat("simple", "json", "protobuf", "fields");
         var request = request();
-        if (words.size() > 1 && !range) think();
-        return print(ask(KVGrpc.getDeleteRangeMethod(), request));
+        if (args.size() > 1 && !range) warnAndWait();
+        return print(call(KVGrpc.getDeleteRangeMethod(), request));
     }
 
-    private void think() {
-        complain("Warning: Keys between \"" + words.get(0) + "\" and \"" + words.get(1)
+    private void warnAndWait() {
+        printError("Warning: Keys between \"" + args.get(0) + "\" and \"" + args.get(1)
                 + "\" will be deleted. Please interrupt"
                 + " the command within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.");
         try {
-            Thread.sleep(TIME_TO_THINK_MILLIS);
+            Thread.sleep(WARNING_DELAY_MILLIS);
         } catch (InterruptedException e) {
-            throw bad("interrupted");
+            throw badArguments("interrupted");
         }
     }
 
-    int print(DeleteRangeResponse answer) {
-        return show(
-                answer,
+    int print(DeleteRangeResponse response) {
+        return printFormatted(
+                response,
                 () -> {
-                    line(answer.getDeleted());
-                    answer.getPrevKvsList().forEach(pair -> pair(pair, false));
+                    println(response.getDeleted());
+                    response.getPrevKvsList().forEach(kv -> printKeyValue(kv, false));
                 },
                 () -> {
-                    fields(answer.getHeader());
-                    line("\"Deleted\" : " + answer.getDeleted());
-                    answer.getPrevKvsList().forEach(pair -> fields("Prev", pair));
+                    printFields(response.getHeader());
+                    println("\"Deleted\" : " + response.getDeleted());
+                    response.getPrevKvsList().forEach(kv -> printFields("Prev", kv));
                 });
     }
 }

@@ -30,12 +30,12 @@ final class DiffCommand extends ClientCommand {
 
     @Override
     int run() {
-        requireWords(0, 1, "diff takes at most one argument: a prefix");
-        if (revisions.isEmpty()) throw bad("diff needs --rev: the earlier revision");
+        requireArgs(0, 1, "diff takes at most one argument: a prefix");
+        if (revisions.isEmpty()) throw badArguments("diff needs --rev: the earlier revision");
         requireFormat("simple");
-        if (revisions.size() > 2) throw bad("diff compares two revisions");
-        var before = pairs(revisions.getFirst());
-        var after = pairs(revisions.size() < 2 ? 0 : revisions.getLast());
+        if (revisions.size() > 2) throw badArguments("diff compares two revisions");
+        var before = keyValues(revisions.getFirst());
+        var after = keyValues(revisions.size() < 2 ? 0 : revisions.getLast());
         var keys = new TreeMap<ByteString, Boolean>(ByteString.unsignedLexicographicalComparator());
         before.keySet().forEach(key -> keys.put(key, true));
         after.keySet().forEach(key -> keys.put(key, true));
@@ -43,27 +43,27 @@ final class DiffCommand extends ClientCommand {
             var old = before.get(key);
             var now = after.get(key);
             if (old != null && now != null && old.getValue().equals(now.getValue())) continue;
-            if (old != null) shown("- ", old);
-            if (now != null) shown("+ ", now);
+            if (old != null) printChange("- ", old);
+            if (now != null) printChange("+ ", now);
         }
         return 0;
     }
 
-    private void shown(String sign, KeyValue pair) {
+    private void printChange(String sign, KeyValue kv) {
         print(sign);
-        print(pair.getKey());
+        print(kv.getKey());
         print(" ");
-        bytes(pair.getValue());
+        bytes(kv.getValue());
     }
 
-    private Map<ByteString, KeyValue> pairs(long revision) {
-        var range = Range.of(words.isEmpty() ? List.of("") : words, true, false);
+    private Map<ByteString, KeyValue> keyValues(long revision) {
+        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
         var request = RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setRevision(revision);
-        var pairs = new LinkedHashMap<ByteString, KeyValue>();
-        ask(KVGrpc.getRangeMethod(), request.build()).getKvsList().forEach(pair -> pairs.put(pair.getKey(), pair));
-        return pairs;
+        var keyValues = new LinkedHashMap<ByteString, KeyValue>();
+        call(KVGrpc.getRangeMethod(), request.build()).getKvsList().forEach(kv -> keyValues.put(kv.getKey(), kv));
+        return keyValues;
     }
 }

@@ -14,14 +14,16 @@ import picocli.CommandLine.Command;
 final class DowngradeCommands extends CommandGroup {
     private abstract static class Step extends ClientCommand {
         final int run(DowngradeAction action, String name, boolean wantsVersion) {
-            if (wantsVersion && words.isEmpty()) throw bad("TARGET_VERSION not provided");
-            if (words.size() > (wantsVersion ? 1 : 0)) throw bad("too many arguments");
+            if (wantsVersion && args.isEmpty()) throw badArguments("TARGET_VERSION not provided");
+            if (args.size() > (wantsVersion ? 1 : 0)) throw badArguments("too many arguments");
             requireFormat("simple", "json", "protobuf");
             var request = DowngradeRequest.newBuilder().setAction(action);
-            if (wantsVersion) request.setVersion(words.getFirst());
-            var answer = ask(MaintenanceGrpc.getDowngradeMethod(), request.build());
-            return show(
-                    answer, () -> line("Downgrade " + name + " success, cluster version " + answer.getVersion()), null);
+            if (wantsVersion) request.setVersion(args.getFirst());
+            var response = call(MaintenanceGrpc.getDowngradeMethod(), request.build());
+            return printFormatted(
+                    response,
+                    () -> println("Downgrade " + name + " success, cluster version " + response.getVersion()),
+                    null);
         }
     }
 
@@ -33,7 +35,9 @@ final class DowngradeCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "enable", description = "Starts a downgrade, which admits members of the target version: enable X.Y.")
+    @Command(
+            name = "enable",
+            description = "Starts a downgrade, which admits members of the target version: enable X.Y.")
     static final class Enable extends Step {
         @Override
         int run() {

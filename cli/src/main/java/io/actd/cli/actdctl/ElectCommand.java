@@ -23,29 +23,29 @@ final class ElectCommand extends ClientCommand {
 
     @Override
     int run() {
-        requireWords(1, 2, "elect takes one election name argument and an optional proposal argument");
-        if (words.size() == 1 && !listen) throw bad("no proposal argument but -l not set");
+        requireArgs(1, 2, "elect takes one election name argument and an optional proposal argument");
+        if (args.size() == 1 && !listen) throw badArguments("no proposal argument but -l not set");
         requireFormat("simple", "json", "protobuf", "fields");
         if (listen) {
             observe();
             throw CommandException.error("elect: observer lost");
         }
-        var session = new Session(remote(), TTL_SECONDS);
-        var leads = LockCommand.leaveWhenInterrupted(session, remote());
+        var session = new Session(client(), TTL_SECONDS);
+        var leads = LockCommand.closeOnShutdown(session, client());
         var request = CampaignRequest.newBuilder()
-                .setName(bytes(words.get(0)))
-                .setValue(bytes(words.get(1)))
+                .setName(bytes(args.get(0)))
+                .setValue(bytes(args.get(1)))
                 .setLease(session.lease())
                 .build();
-        var elected = remote().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
+        var elected = client().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
         var own = session.read(elected.getLeader().getKey());
         leads.set(true);
-        shown(own);
+        printResponse(own);
         session.awaitExpiry();
         throw CommandException.error("elect: session expired");
     }
 
-    private void shown(RangeResponse leader) {
+    private void printResponse(RangeResponse leader) {
         var get = new GetCommand();
         get.spec = spec;
         get.print(leader);
@@ -54,13 +54,13 @@ final class ElectCommand extends ClientCommand {
 
     /** Prints each leader and each of its proposals, until the server closes the stream. */
     private void observe() {
-        try (var stream = remote().stream(ElectionGrpc.getObserveMethod())) {
+        try (var stream = client().stream(ElectionGrpc.getObserveMethod())) {
             stream.send(
-                    LeaderRequest.newBuilder().setName(bytes(words.getFirst())).build(), true);
+                    LeaderRequest.newBuilder().setName(bytes(args.getFirst())).build(), true);
             while (true) {
                 var leader = stream.next(Long.MAX_VALUE);
                 if (leader == null) return;
-                shown(RangeResponse.newBuilder()
+                printResponse(RangeResponse.newBuilder()
                         .setHeader(leader.getHeader())
                         .addKvs(leader.getKv())
                         .build());

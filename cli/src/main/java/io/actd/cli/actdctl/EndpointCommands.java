@@ -28,58 +28,59 @@ final class EndpointCommands extends CommandGroup {
     static final class Health extends PerEndpointCommand {
         private static final String DENIED = "etcdserver: permission denied";
 
-        private record Checked(String endpoint, boolean healthy, String took, String error) {}
+        private record EndpointHealth(String endpoint, boolean healthy, String took, String error) {}
 
         @Override
         int run() {
             requireFormat("simple", "json", "fields", "table");
-            var all = servers().stream().map(this::look).toList();
+            var all = servers().stream().map(this::checkHealth).toList();
             switch (format()) {
                 case "simple" -> all.forEach(this::simple);
                 case "json" ->
-                    line(json(all.stream()
-                            .map(one -> "{\"endpoint\":" + GoJson.string(one.endpoint) + ",\"health\":" + one.healthy
-                                    + ",\"took\":\"" + one.took + "\""
-                                    + (one.error.isEmpty() ? "" : ",\"error\":" + GoJson.string(one.error)) + "}")
+                    println(json(all.stream()
+                            .map(result -> "{\"endpoint\":" + GoJson.string(result.endpoint) + ",\"health\":"
+                                    + result.healthy
+                                    + ",\"took\":\"" + result.took + "\""
+                                    + (result.error.isEmpty() ? "" : ",\"error\":" + GoJson.string(result.error)) + "}")
                             .toList()));
                 case "fields" -> {
-                    for (var one : all) {
-                        line("\"Endpoint\" : " + GoText.quoted(one.endpoint));
-                        line("\"Health\" : " + one.healthy);
-                        line("\"Took\" : " + one.took);
-                        line("\"Error\" : " + one.error);
-                        line("");
+                    for (var result : all) {
+                        println("\"Endpoint\" : " + GoText.quote(result.endpoint));
+                        println("\"Health\" : " + result.healthy);
+                        println("\"Took\" : " + result.took);
+                        println("\"Error\" : " + result.error);
+                        println("");
                     }
                 }
                 default -> {
                     var table = new Table("Endpoint", "Health", "Took", "Error");
-                    all.forEach(one -> table.row(one.endpoint, "" + one.healthy, one.took, one.error));
+                    all.forEach(result -> table.row(result.endpoint, "" + result.healthy, result.took, result.error));
                     print(table.toString());
                 }
             }
-            if (!all.stream().allMatch(Checked::healthy)) throw CommandException.error("unhealthy cluster");
+            if (!all.stream().allMatch(EndpointHealth::healthy)) throw CommandException.error("unhealthy cluster");
             return 0;
         }
 
-        private void simple(Checked one) {
-            if (one.healthy) {
-                line(one.endpoint + " is healthy: successfully committed proposal: took = " + one.took);
+        private void simple(EndpointHealth result) {
+            if (result.healthy) {
+                println(result.endpoint + " is healthy: successfully committed proposal: took = " + result.took);
             } else {
-                complain(one.endpoint + " is unhealthy: failed to commit proposal: " + one.error);
+                printError(result.endpoint + " is unhealthy: failed to commit proposal: " + result.error);
             }
         }
 
-        private Checked look(Server server) {
-            long begun = System.nanoTime();
+        private EndpointHealth checkHealth(Server server) {
+            long started = System.nanoTime();
             var error = "";
-            try (var remote = server.remote()) {
+            try (var client = server.client()) {
                 var request = RangeRequest.newBuilder().setKey(bytes("health")).build();
                 try {
-                    remote.call(KVGrpc.getRangeMethod(), request);
+                    client.call(KVGrpc.getRangeMethod(), request);
                 } catch (RpcException e) {
                     if (!e.text().equals(DENIED)) throw e;
                 }
-                var active = remote.call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
+                var active = client.call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
                 if (active.getAlarmsCount() > 0) {
                     error = active.getAlarmsList().stream()
                             .map(alarm -> alarm.getAlarm() + " ")
@@ -88,35 +89,36 @@ final class EndpointCommands extends CommandGroup {
             } catch (RpcException e) {
                 error = e.text();
             }
-            return new Checked(server.name(), error.isEmpty(), GoText.duration(System.nanoTime() - begun), error);
+            return new EndpointHealth(
+                    server.name(), error.isEmpty(), GoText.duration(System.nanoTime() - started), error);
         }
     }
 
     @Command(name = "status", description = "Prints the version, size, role and Raft indexes of each endpoint.")
     static final class Status extends PerEndpointCommand {
-        private record Described(String endpoint, StatusResponse status) {}
+        private record EndpointStatus(String endpoint, StatusResponse status) {}
 
         @Override
         int run() {
             requireFormat("simple", "json", "fields", "table");
-            var all = new ArrayList<Described>();
+            var all = new ArrayList<EndpointStatus>();
             boolean failed = false;
             for (var server : servers()) {
-                try (var remote = server.remote()) {
-                    all.add(new Described(
+                try (var client = server.client()) {
+                    all.add(new EndpointStatus(
                             server.name(),
-                            remote.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())));
+                            client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())));
                 } catch (RpcException e) {
                     failed = true;
-                    complain("Failed to get the status of endpoint " + server.name() + " (" + e.text() + ")");
+                    printError("Failed to get the status of endpoint " + server.name() + " (" + e.text() + ")");
                 }
             }
             switch (format()) {
-                case "simple" -> all.forEach(one -> cells(cells(one)));
+                case "simple" -> all.forEach(result -> cells(cells(result)));
                 case "json" ->
-                    line(json(all.stream()
-                            .map(one -> "{\"Endpoint\":" + GoJson.string(one.endpoint) + ",\"Status\":"
-                                    + GoJson.of(one.status) + "}")
+                    println(json(all.stream()
+                            .map(result -> "{\"Endpoint\":" + GoJson.string(result.endpoint) + ",\"Status\":"
+                                    + GoJson.of(result.status) + "}")
                             .toList()));
                 case "fields" -> all.forEach(this::fields);
                 default -> {
@@ -137,19 +139,19 @@ final class EndpointCommands extends CommandGroup {
                             "Errors",
                             "Downgrade Target Version",
                             "Downgrade Enabled");
-                    all.forEach(one -> table.row(cells(one).toArray(String[]::new)));
+                    all.forEach(result -> table.row(cells(result).toArray(String[]::new)));
                     print(table.toString());
                 }
             }
             return failed ? CommandException.ERROR : 0;
         }
 
-        private static List<String> cells(Described one) {
-            var status = one.status;
+        private static List<String> cells(EndpointStatus result) {
+            var status = result.status;
             long id = status.getHeader().getMemberId();
             long unused = status.getDbSize() - status.getDbSizeInUse();
             return List.of(
-                    one.endpoint,
+                    result.endpoint,
                     Long.toHexString(id),
                     status.getVersion(),
                     status.getStorageVersion(),
@@ -167,26 +169,26 @@ final class EndpointCommands extends CommandGroup {
                     "" + status.getDowngradeInfo().getEnabled());
         }
 
-        private void fields(Described one) {
-            var status = one.status;
-            fields(status.getHeader());
-            line("\"Version\" : " + GoText.quoted(status.getVersion()));
-            line("\"StorageVersion\" : " + GoText.quoted(status.getStorageVersion()));
-            line("\"DBSize\" : " + status.getDbSize());
-            line("\"DBSizeInUse\" : " + status.getDbSizeInUse());
-            line("\"DBSizeQuota\" : " + status.getDbSizeQuota());
-            line("\"Leader\" : " + idText(status.getLeader()));
-            line("\"IsLearner\" : " + status.getIsLearner());
-            line("\"RaftIndex\" : " + status.getRaftIndex());
-            line("\"RaftTerm\" : " + status.getRaftTerm());
-            line("\"RaftAppliedIndex\" : " + status.getRaftAppliedIndex());
-            line("\"Errors\" : ["
-                    + status.getErrorsList().stream().map(GoText::quoted).collect(Collectors.joining(" ")) + "]");
-            line("\"Endpoint\" : " + GoText.quoted(one.endpoint));
-            line("\"DowngradeTargetVersion\" : "
-                    + GoText.quoted(status.getDowngradeInfo().getTargetVersion()));
-            line("\"DowngradeEnabled\" : " + status.getDowngradeInfo().getEnabled());
-            line("");
+        private void fields(EndpointStatus result) {
+            var status = result.status;
+            printFields(status.getHeader());
+            println("\"Version\" : " + GoText.quote(status.getVersion()));
+            println("\"StorageVersion\" : " + GoText.quote(status.getStorageVersion()));
+            println("\"DBSize\" : " + status.getDbSize());
+            println("\"DBSizeInUse\" : " + status.getDbSizeInUse());
+            println("\"DBSizeQuota\" : " + status.getDbSizeQuota());
+            println("\"Leader\" : " + idText(status.getLeader()));
+            println("\"IsLearner\" : " + status.getIsLearner());
+            println("\"RaftIndex\" : " + status.getRaftIndex());
+            println("\"RaftTerm\" : " + status.getRaftTerm());
+            println("\"RaftAppliedIndex\" : " + status.getRaftAppliedIndex());
+            println("\"Errors\" : ["
+                    + status.getErrorsList().stream().map(GoText::quote).collect(Collectors.joining(" ")) + "]");
+            println("\"Endpoint\" : " + GoText.quote(result.endpoint));
+            println("\"DowngradeTargetVersion\" : "
+                    + GoText.quote(status.getDowngradeInfo().getTargetVersion()));
+            println("\"DowngradeEnabled\" : " + status.getDowngradeInfo().getEnabled());
+            println("");
         }
     }
 
@@ -194,7 +196,7 @@ final class EndpointCommands extends CommandGroup {
             name = "hashkv",
             description = "Prints the key-value hash of each endpoint. At the same revision, all members must agree.")
     static final class HashKv extends PerEndpointCommand {
-        private record Hashed(String endpoint, HashKVResponse hash) {}
+        private record EndpointHash(String endpoint, HashKVResponse hash) {}
 
         @Option(names = "--rev", description = "last revision to hash (default: current)")
         long revision;
@@ -202,45 +204,48 @@ final class EndpointCommands extends CommandGroup {
         @Override
         int run() {
             requireFormat("simple", "json", "fields", "table");
-            var all = new ArrayList<Hashed>();
+            var all = new ArrayList<EndpointHash>();
             boolean failed = false;
             for (var server : servers()) {
-                try (var remote = server.remote()) {
+                try (var client = server.client()) {
                     var request =
                             HashKVRequest.newBuilder().setRevision(revision).build();
-                    all.add(new Hashed(server.name(), remote.call(MaintenanceGrpc.getHashKVMethod(), request)));
+                    all.add(new EndpointHash(server.name(), client.call(MaintenanceGrpc.getHashKVMethod(), request)));
                 } catch (RpcException e) {
                     failed = true;
-                    complain("Failed to get the hash of endpoint " + server.name() + " (" + e.text() + ")");
+                    printError("Failed to get the hash of endpoint " + server.name() + " (" + e.text() + ")");
                 }
             }
             switch (format()) {
-                case "simple" -> all.forEach(one -> cells(cells(one)));
+                case "simple" -> all.forEach(result -> cells(cells(result)));
                 case "json" ->
-                    line(json(all.stream()
-                            .map(one -> "{\"Endpoint\":" + GoJson.string(one.endpoint) + ",\"HashKV\":"
-                                    + GoJson.of(one.hash) + "}")
+                    println(json(all.stream()
+                            .map(result -> "{\"Endpoint\":" + GoJson.string(result.endpoint) + ",\"HashKV\":"
+                                    + GoJson.of(result.hash) + "}")
                             .toList()));
                 case "fields" -> all.forEach(this::fields);
                 default -> {
                     var table = new Table("Endpoint", "Hash", "Hash Revision");
-                    all.forEach(one -> table.row(cells(one).toArray(String[]::new)));
+                    all.forEach(result -> table.row(cells(result).toArray(String[]::new)));
                     print(table.toString());
                 }
             }
             return failed ? CommandException.ERROR : 0;
         }
 
-        private static List<String> cells(Hashed one) {
-            return List.of(one.endpoint, Integer.toUnsignedString(one.hash.getHash()), "" + one.hash.getHashRevision());
+        private static List<String> cells(EndpointHash result) {
+            return List.of(
+                    result.endpoint,
+                    Integer.toUnsignedString(result.hash.getHash()),
+                    "" + result.hash.getHashRevision());
         }
 
-        private void fields(Hashed one) {
-            fields(one.hash.getHeader());
-            line("\"Endpoint\" : " + GoText.quoted(one.endpoint));
-            line("\"Hash\" : " + Integer.toUnsignedString(one.hash.getHash()));
-            line("\"HashRevision\" : " + one.hash.getHashRevision());
-            line("");
+        private void fields(EndpointHash result) {
+            printFields(result.hash.getHeader());
+            println("\"Endpoint\" : " + GoText.quote(result.endpoint));
+            println("\"Hash\" : " + Integer.toUnsignedString(result.hash.getHash()));
+            println("\"HashRevision\" : " + result.hash.getHashRevision());
+            println("");
         }
     }
 }

@@ -42,7 +42,10 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--order", description = "sort order: ASCEND or DESCEND")
     String order = "";
 
-    @Option(names = "--sort-by", paramLabel = "<sort-by>", description = "sort target: CREATE, KEY, MODIFY, VALUE or VERSION")
+    @Option(
+            names = "--sort-by",
+            paramLabel = "<sort-by>",
+            description = "sort target: CREATE, KEY, MODIFY, VALUE or VERSION")
     String sortBy = "";
 
     @Option(names = "--limit", description = "maximum number of results")
@@ -57,7 +60,10 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--rev", paramLabel = "<rev>", description = "reads at this revision")
     long revision;
 
-    @Option(names = "--at", paramLabel = "TIME", description = "reads at this time, e.g. 10:42 or 2026-12-19T10:42; requires --backup")
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "reads at this time, e.g. 10:42 or 2026-12-19T10:42; requires --backup")
     String at = "";
 
     @Option(
@@ -76,16 +82,10 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--print-value-only", description = "prints only values")
     boolean valueOnly;
 
-    @Option(
-            names = "--min-create-rev",
-            paramLabel = "<min-create-rev>",
-            description = "minimum create revision")
+    @Option(names = "--min-create-rev", paramLabel = "<min-create-rev>", description = "minimum create revision")
     long minCreate;
 
-    @Option(
-            names = "--max-create-rev",
-            paramLabel = "<max-create-rev>",
-            description = "maximum create revision")
+    @Option(names = "--max-create-rev", paramLabel = "<max-create-rev>", description = "maximum create revision")
     long maxCreate;
 
     @Option(names = "--min-mod-rev", paramLabel = "<min-mod-rev>", description = "minimum mod revision")
@@ -98,22 +98,24 @@ final class GetCommand extends ClientCommand {
     boolean stream;
 
     RangeRequest request() {
-        if (words.isEmpty()) throw bad("get command needs one argument as key and an optional argument as range_end");
-        if (prefix && fromKey) throw bad("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+        if (args.isEmpty())
+            throw badArguments("get command needs one argument as key and an optional argument as range_end");
+        if (prefix && fromKey)
+            throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
         if (keysOnly && countOnly)
-            throw bad("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
-        if (words.size() > 1 && (prefix || fromKey)) {
-            throw bad("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+            throw badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+        if (args.size() > 1 && (prefix || fromKey)) {
+            throw badArguments("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
         }
         if (!consistency.equals("l") && !consistency.equals("s")) {
             throw new CommandException(CommandException.BAD_VALUE, "unknown consistency flag \"" + consistency + "\"");
         }
-        var range = Range.of(words, prefix, fromKey);
+        var range = Range.of(args, prefix, fromKey);
         return RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setLimit(limit)
-                .setRevision(at.isEmpty() ? revision : revisionThen())
+                .setRevision(at.isEmpty() ? revision : resolveAtFlag())
                 .setSortOrder(sortOrder())
                 .setSortTarget(sortTarget())
                 .setSerializable(consistency.equals("s"))
@@ -126,8 +128,8 @@ final class GetCommand extends ClientCommand {
                 .build();
     }
 
-    private long revisionThen() {
-        if (revision != 0) throw bad("`--at` and `--rev` cannot be set at the same time, choose one");
+    private long resolveAtFlag() {
+        if (revision != 0) throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
         return switch (PointInTime.parse(at)) {
             case PointInTime.Revision known -> known.revision();
             case PointInTime.Time known -> revisionAt(known.time());
@@ -136,8 +138,9 @@ final class GetCommand extends ClientCommand {
 
     private long revisionAt(Instant time) {
         if (backup == null) {
-            throw bad("servers do not record the time of revisions: specify the directory of \"actdctl backup run\""
-                    + " with --backup, or use --rev");
+            throw badArguments(
+                    "servers do not record the time of revisions: specify the directory of \"actdctl backup run\""
+                            + " with --backup, or use --rev");
         }
         try {
             return RestorePoint.revisionAt(new BackupDirectory(backup), time);
@@ -165,30 +168,32 @@ final class GetCommand extends ClientCommand {
     @Override
     int run() {
         var request = request();
-        if (countOnly && !format().equals("fields")) throw bad("--count-only is only for `--write-out=fields`");
-        if (valueOnly && !format().equals("simple")) throw bad("print-value-only is only for `--write-out=simple`");
+        if (countOnly && !format().equals("fields"))
+            throw badArguments("--count-only is only for `--write-out=fields`");
+        if (valueOnly && !format().equals("simple"))
+            throw badArguments("print-value-only is only for `--write-out=simple`");
         requireFormat("simple", "json", "protobuf", "fields");
-        return print(stream ? inParts(request) : ask(KVGrpc.getRangeMethod(), request));
+        return print(stream ? readStreamed(request) : call(KVGrpc.getRangeMethod(), request));
     }
 
-    private RangeResponse inParts(RangeRequest request) {
+    private RangeResponse readStreamed(RangeRequest request) {
         var all = RangeResponse.newBuilder();
-        try (var parts = remote().stream(KVGrpc.getRangeStreamMethod())) {
-            parts.send(request, true);
+        try (var chunks = client().stream(KVGrpc.getRangeStreamMethod())) {
+            chunks.send(request, true);
             long nanos = flags().timeout().toNanos();
-            for (var part = parts.next(nanos); part != null; part = parts.next(nanos)) {
-                all.mergeFrom(part.getRangeResponse());
+            for (var chunk = chunks.next(nanos); chunk != null; chunk = chunks.next(nanos)) {
+                all.mergeFrom(chunk.getRangeResponse());
             }
         }
         return all.build();
     }
 
-    int print(RangeResponse answer) {
-        return show(answer, () -> answer.getKvsList().forEach(pair -> pair(pair, valueOnly)), () -> {
-            fields(answer.getHeader());
-            answer.getKvsList().forEach(pair -> fields("", pair));
-            line("\"More\" : " + answer.getMore());
-            line("\"Count\" : " + answer.getCount());
+    int print(RangeResponse response) {
+        return printFormatted(response, () -> response.getKvsList().forEach(kv -> printKeyValue(kv, valueOnly)), () -> {
+            printFields(response.getHeader());
+            response.getKvsList().forEach(kv -> printFields("", kv));
+            println("\"More\" : " + response.getMore());
+            println("\"Count\" : " + response.getCount());
         });
     }
 }

@@ -18,7 +18,7 @@ final class GoText {
     private GoText() {}
 
     /** Quotes bytes like Go's {@code %q}: printable text is kept, everything else is escaped. */
-    static String quoted(ByteString bytes) {
+    static String quote(ByteString bytes) {
         var text = new StringBuilder("\"");
         for (int at = 0; at < bytes.size(); ) {
             int length = Math.min(characterBytes(bytes.byteAt(at) & 0xff), bytes.size() - at);
@@ -34,8 +34,8 @@ final class GoText {
         return text.append('"').toString();
     }
 
-    static String quoted(String text) {
-        return quoted(ByteString.copyFromUtf8(text));
+    static String quote(String text) {
+        return quote(ByteString.copyFromUtf8(text));
     }
 
     private static int characterBytes(int first) {
@@ -69,19 +69,19 @@ final class GoText {
     }
 
     /** Splits a line into arguments and removes their quotes. */
-    static List<String> words(String line) {
-        var words = new ArrayList<String>();
+    static List<String> splitArgs(String line) {
+        var args = new ArrayList<String>();
         var matcher = WORD.matcher(line);
         while (matcher.find()) {
-            var word = matcher.group();
-            if (word.startsWith("'")) words.add(word.substring(1, word.length() - 1));
-            else words.add(word.startsWith("\"") ? unquoted(word) : word);
+            var arg = matcher.group();
+            if (arg.startsWith("'")) args.add(arg.substring(1, arg.length() - 1));
+            else args.add(arg.startsWith("\"") ? unquote(arg) : arg);
         }
-        return words;
+        return args;
     }
 
     /** Removes double quotes and escapes. */
-    static String unquoted(String quoted) {
+    static String unquote(String quoted) {
         var bytes = new ByteArrayOutputStream();
         var text = quoted.substring(1, quoted.length() - 1);
         for (int i = 0; i < text.length(); i++) {

@@ -10,8 +10,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "history",
-        description =
-                "Prints the uncompacted versions of a key, newest first: history KEY.",
+        description = "Prints the uncompacted versions of a key, newest first: history KEY.",
         footer = {"", "Example:", "  actdctl history greeting --limit 5"})
 final class HistoryCommand extends ClientCommand {
     @Option(names = "--limit", description = "maximum number of results")
@@ -19,22 +18,22 @@ final class HistoryCommand extends ClientCommand {
 
     @Override
     int run() {
-        requireWords(1, 1, "history needs one argument: the key");
+        requireArgs(1, 1, "history needs one argument: the key");
         requireFormat("simple", "json");
         long before = 0;
-        for (long shown = 0; shown < limit; shown++) {
-            var pair = at(before);
-            if (pair == null) break;
+        for (long printed = 0; printed < limit; printed++) {
+            var kv = at(before);
+            if (kv == null) break;
             if (format().equals("json")) {
-                line(GoJson.of(pair));
+                println(GoJson.of(kv));
             } else {
-                line("revision " + pair.getModRevision() + ", version " + pair.getVersion());
-                bytes(pair.getValue());
+                println("revision " + kv.getModRevision() + ", version " + kv.getVersion());
+                bytes(kv.getValue());
             }
-            before = pair.getModRevision() - 1;
+            before = kv.getModRevision() - 1;
             // Version 1 is the first value since the key was created. No range request can find the versions before a
             // deletion.
-            if (pair.getVersion() == 1) break;
+            if (kv.getVersion() == 1) break;
         }
         return 0;
     }
@@ -42,8 +41,8 @@ final class HistoryCommand extends ClientCommand {
     private @Nullable KeyValue at(long revision) {
         try {
             var request =
-                    RangeRequest.newBuilder().setKey(bytes(words.getFirst())).setRevision(revision);
-            var found = ask(KVGrpc.getRangeMethod(), request.build());
+                    RangeRequest.newBuilder().setKey(bytes(args.getFirst())).setRevision(revision);
+            var found = call(KVGrpc.getRangeMethod(), request.build());
             return found.getKvsCount() == 0 ? null : found.getKvs(0);
         } catch (RpcException e) {
             if (revision > 0 && e.text().contains("compacted")) return null;

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             LeaseCommands.Grant.class,
             LeaseCommands.Revoke.class,
             LeaseCommands.TimeToLive.class,
-            LeaseCommands.All.class,
+            LeaseCommands.ListCommand.class,
             LeaseCommands.KeepAlive.class
         })
 final class LeaseCommands extends CommandGroup {
@@ -34,9 +34,9 @@ final class LeaseCommands extends CommandGroup {
         return "%016x".formatted(lease);
     }
 
-    static long id(String word) {
+    static long id(String arg) {
         return GoText.number(
-                word, 16, true, "bad lease ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
+                arg, 16, true, "bad lease ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
     }
 
     /** Inlines the header's fields: in lease responses, Go embeds the header. */
@@ -48,25 +48,25 @@ final class LeaseCommands extends CommandGroup {
     static final class Grant extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "lease grant command needs TTL argument");
+            requireArgs(1, 1, "lease grant command needs TTL argument");
             requireFormat("simple", "json", "protobuf", "fields");
-            long ttl = GoText.number(words.getFirst(), 10, true, "bad TTL (", ")", CommandException.BAD_ARGUMENTS);
+            long ttl = GoText.number(args.getFirst(), 10, true, "bad TTL (", ")", CommandException.BAD_ARGUMENTS);
             var request = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
-            var answer = ask(LeaseGrpc.getLeaseGrantMethod(), request);
+            var response = call(LeaseGrpc.getLeaseGrantMethod(), request);
             if (format().equals("json")) {
-                line(json(
-                        answer.getHeader(),
-                        ",\"ID\":" + answer.getID() + ",\"TTL\":" + answer.getTTL() + ",\"Error\":"
-                                + GoJson.string(answer.getError())));
+                println(json(
+                        response.getHeader(),
+                        ",\"ID\":" + response.getID() + ",\"TTL\":" + response.getTTL() + ",\"Error\":"
+                                + GoJson.string(response.getError())));
                 return 0;
             }
-            return show(
-                    answer,
-                    () -> line("lease " + hex(answer.getID()) + " granted with TTL(" + answer.getTTL() + "s)"),
+            return printFormatted(
+                    response,
+                    () -> println("lease " + hex(response.getID()) + " granted with TTL(" + response.getTTL() + "s)"),
                     () -> {
-                        fields(answer.getHeader());
-                        line("\"ID\" : " + answer.getID());
-                        line("\"TTL\" : " + answer.getTTL());
+                        printFields(response.getHeader());
+                        println("\"ID\" : " + response.getID());
+                        println("\"TTL\" : " + response.getTTL());
                     });
         }
     }
@@ -75,12 +75,12 @@ final class LeaseCommands extends CommandGroup {
     static final class Revoke extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "lease revoke command needs 1 argument");
-            long id = id(words.getFirst());
+            requireArgs(1, 1, "lease revoke command needs 1 argument");
+            long id = id(args.getFirst());
             try {
                 var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-                var answer = ask(LeaseGrpc.getLeaseRevokeMethod(), request);
-                return done(answer, answer.getHeader(), "lease " + hex(id) + " revoked");
+                var response = call(LeaseGrpc.getLeaseRevokeMethod(), request);
+                return printHeaderOnly(response, response.getHeader(), "lease " + hex(id) + " revoked");
             } catch (RpcException e) {
                 throw CommandException.error("failed to revoke lease (" + e.text() + ")");
             }
@@ -94,70 +94,71 @@ final class LeaseCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "lease timetolive command needs lease ID as argument");
+            requireArgs(1, 1, "lease timetolive command needs lease ID as argument");
             requireFormat("simple", "json", "protobuf", "fields");
             var request = LeaseTimeToLiveRequest.newBuilder()
-                    .setID(id(words.getFirst()))
+                    .setID(id(args.getFirst()))
                     .setKeys(keys)
                     .build();
-            var answer = ask(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
+            var response = call(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
             if (format().equals("json")) {
-                line(json(answer));
+                println(json(response));
                 return 0;
             }
-            return show(answer, () -> line(simple(answer)), () -> {
-                fields(answer.getHeader());
-                line("\"ID\" : " + answer.getID());
-                line("\"TTL\" : " + answer.getTTL());
-                line("\"GrantedTTL\" : " + answer.getGrantedTTL());
-                answer.getKeysList().forEach(key -> line("\"Key\" : " + GoText.quoted(key)));
+            return printFormatted(response, () -> println(simple(response)), () -> {
+                printFields(response.getHeader());
+                println("\"ID\" : " + response.getID());
+                println("\"TTL\" : " + response.getTTL());
+                println("\"GrantedTTL\" : " + response.getGrantedTTL());
+                response.getKeysList().forEach(key -> println("\"Key\" : " + GoText.quote(key)));
             });
         }
 
-        private static String json(LeaseTimeToLiveResponse answer) {
-            var attached = answer.getKeysList().stream()
+        private static String json(LeaseTimeToLiveResponse response) {
+            var attached = response.getKeysList().stream()
                     .map(key -> "\"" + Base64.getEncoder().encodeToString(key.toByteArray()) + "\"")
                     .collect(Collectors.joining(",", "[", "]"));
             return LeaseCommands.json(
-                    answer.getHeader(),
-                    ",\"id\":" + answer.getID() + ",\"ttl\":" + answer.getTTL()
-                            + ",\"granted-ttl\":" + answer.getGrantedTTL()
-                            + ",\"keys\":" + (answer.getKeysCount() == 0 ? "null" : attached));
+                    response.getHeader(),
+                    ",\"id\":" + response.getID() + ",\"ttl\":" + response.getTTL()
+                            + ",\"granted-ttl\":" + response.getGrantedTTL()
+                            + ",\"keys\":" + (response.getKeysCount() == 0 ? "null" : attached));
         }
 
-        private String simple(LeaseTimeToLiveResponse answer) {
-            var lease = "lease " + hex(answer.getID());
-            if (answer.getGrantedTTL() == 0 && answer.getTTL() == -1) return lease + " already expired";
-            var text =
-                    lease + " granted with TTL(" + answer.getGrantedTTL() + "s), remaining(" + answer.getTTL() + "s)";
-            var attached =
-                    answer.getKeysList().stream().map(key -> key.toStringUtf8()).collect(Collectors.joining(" "));
+        private String simple(LeaseTimeToLiveResponse response) {
+            var lease = "lease " + hex(response.getID());
+            if (response.getGrantedTTL() == 0 && response.getTTL() == -1) return lease + " already expired";
+            var text = lease + " granted with TTL(" + response.getGrantedTTL() + "s), remaining(" + response.getTTL()
+                    + "s)";
+            var attached = response.getKeysList().stream()
+                    .map(key -> key.toStringUtf8())
+                    .collect(Collectors.joining(" "));
             return keys ? text + ", attached keys([" + attached + "])" : text;
         }
     }
 
     @Command(name = "list", description = "Lists all leases.")
-    static final class All extends ClientCommand {
+    static final class ListCommand extends ClientCommand {
         @Override
         int run() {
             requireFormat("simple", "json", "protobuf", "fields");
-            var answer = ask(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
+            var response = call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
             if (format().equals("json")) {
-                var leases = answer.getLeasesList().stream()
+                var leases = response.getLeasesList().stream()
                         .map(lease -> "{\"id\":" + lease.getID() + "}")
                         .collect(Collectors.joining(",", "[", "]"));
-                line(json(answer.getHeader(), ",\"leases\":" + leases));
+                println(json(response.getHeader(), ",\"leases\":" + leases));
                 return 0;
             }
-            return show(
-                    answer,
+            return printFormatted(
+                    response,
                     () -> {
-                        line("found " + answer.getLeasesCount() + " leases");
-                        answer.getLeasesList().forEach(lease -> line(hex(lease.getID())));
+                        println("found " + response.getLeasesCount() + " leases");
+                        response.getLeasesList().forEach(lease -> println(hex(lease.getID())));
                     },
                     () -> {
-                        fields(answer.getHeader());
-                        answer.getLeasesList().forEach(lease -> line("\"ID\" : " + lease.getID()));
+                        printFields(response.getHeader());
+                        response.getLeasesList().forEach(lease -> println("\"ID\" : " + lease.getID()));
                     });
         }
     }
@@ -169,43 +170,43 @@ final class LeaseCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "lease keep-alive command needs lease ID as argument");
+            requireArgs(1, 1, "lease keep-alive command needs lease ID as argument");
             requireFormat("simple", "json", "protobuf", "fields");
-            long id = id(words.getFirst());
+            long id = id(args.getFirst());
             var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-            try (var stream = remote().stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
+            try (var stream = client().stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
                 while (true) {
                     stream.send(request, once);
-                    var answer = stream.next(flags().timeout().toNanos());
-                    if (answer == null || answer.getTTL() <= 0) return gone(id);
-                    print(answer);
+                    var response = stream.next(flags().timeout().toNanos());
+                    if (response == null || response.getTTL() <= 0) return onExpired(id);
+                    print(response);
                     flush();
                     if (once) return 0;
-                    Thread.sleep(Math.max(1, answer.getTTL() * 1000 / 3));
+                    Thread.sleep(Math.max(1, response.getTTL() * 1000 / 3));
                 }
             } catch (InterruptedException e) {
                 return 1;
             }
         }
 
-        private int gone(long id) {
+        private int onExpired(long id) {
             if (once) throw new CommandException(LOST, "etcdserver: requested lease not found");
-            line("lease " + hex(id) + " expired or revoked.");
+            println("lease " + hex(id) + " expired or revoked.");
             return 0;
         }
 
-        private void print(LeaseKeepAliveResponse answer) {
+        private void print(LeaseKeepAliveResponse response) {
             if (format().equals("json")) {
-                line(json(answer.getHeader(), ",\"ID\":" + answer.getID() + ",\"TTL\":" + answer.getTTL()));
+                println(json(response.getHeader(), ",\"ID\":" + response.getID() + ",\"TTL\":" + response.getTTL()));
                 return;
             }
-            show(
-                    answer,
-                    () -> line("lease " + hex(answer.getID()) + " keepalived with TTL(" + answer.getTTL() + ")"),
+            printFormatted(
+                    response,
+                    () -> println("lease " + hex(response.getID()) + " keepalived with TTL(" + response.getTTL() + ")"),
                     () -> {
-                        fields(answer.getHeader());
-                        line("\"ID\" : " + answer.getID());
-                        line("\"TTL\" : " + answer.getTTL());
+                        printFields(response.getHeader());
+                        println("\"ID\" : " + response.getID());
+                        println("\"TTL\" : " + response.getTTL());
                     });
         }
     }

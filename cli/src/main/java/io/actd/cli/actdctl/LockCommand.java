@@ -29,21 +29,21 @@ final class LockCommand extends ClientCommand {
 
     @Override
     int run() {
-        if (words.isEmpty()) throw bad("lock takes a lock name argument and an optional command to execute");
+        if (args.isEmpty()) throw badArguments("lock takes a lock name argument and an optional command to execute");
         requireFormat("simple", "json", "protobuf", "fields");
-        var session = new Session(remote(), ttlSeconds);
-        var held = leaveWhenInterrupted(session, remote());
+        var session = new Session(client(), ttlSeconds);
+        var held = closeOnShutdown(session, client());
         var request = LockRequest.newBuilder()
-                .setName(bytes(words.getFirst()))
+                .setName(bytes(args.getFirst()))
                 .setLease(session.lease())
                 .build();
         var own = session.read(
-                remote().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
+                client().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
         held.set(true);
-        if (words.size() > 1) return execute(own.getKvs(0));
-        var shown = new GetCommand();
-        shown.spec = spec;
-        shown.print(own);
+        if (args.size() > 1) return execute(own.getKvs(0));
+        var printed = new GetCommand();
+        printed.spec = spec;
+        printed.print(own);
         flush();
         session.awaitExpiry();
         throw CommandException.error("session expired");
@@ -53,11 +53,11 @@ final class LockCommand extends ClientCommand {
      * Revokes the session when the process is interrupted. The exit status is 0 if the returned flag has been set by
      * then.
      */
-    static AtomicBoolean leaveWhenInterrupted(Session session, RpcClient remote) {
+    static AtomicBoolean closeOnShutdown(Session session, RpcClient client) {
         var held = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            try (var own = new RpcClient(remote.settings())) {
-                session.closeBy(own);
+            try (var own = new RpcClient(client.settings())) {
+                session.revokeWith(own);
             } catch (RuntimeException e) {
                 // the lock is released when the lease expires
             }
@@ -67,19 +67,19 @@ final class LockCommand extends ClientCommand {
     }
 
     private void unlock(KeyValue lock) {
-        ask(
+        call(
                 LockGrpc.getUnlockMethod(),
                 UnlockRequest.newBuilder().setKey(lock.getKey()).build());
     }
 
     private int execute(KeyValue lock) {
         try {
-            var process = new ProcessBuilder(words.subList(1, words.size())).inheritIO();
+            var process = new ProcessBuilder(args.subList(1, args.size())).inheritIO();
             process.environment().put("ETCD_LOCK_KEY", lock.getKey().toStringUtf8());
             process.environment().put("ETCD_LOCK_REV", Long.toString(lock.getCreateRevision()));
             int code = process.start().waitFor();
             unlock(lock);
-            if (code != 0) complain("Error: exit status " + code);
+            if (code != 0) printError("Error: exit status " + code);
             return code > BY_SIGNAL ? 255 : code;
         } catch (IOException e) {
             unlock(lock);

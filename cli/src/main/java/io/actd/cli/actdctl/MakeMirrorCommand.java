@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         description = "Copies all keys to another cluster, then mirrors every change: make-mirror ENDPOINT.",
         footer = {"", "Example:", "  actdctl make-mirror --prefix config/ 10.1.0.1:2379"})
 final class MakeMirrorCommand extends ClientCommand {
-    private static final long TELL_MILLIS = 30_000;
+    private static final long PROGRESS_INTERVAL_MILLIS = 30_000;
 
     @Option(names = "--prefix", description = "mirrors only keys with this prefix")
     String prefix = "";
@@ -74,39 +74,38 @@ final class MakeMirrorCommand extends ClientCommand {
 
     @Override
     int run() {
-        requireWords(1, 1, "make-mirror takes one destination argument");
-        var telling = new Thread(this::tell, "progress");
-        telling.setDaemon(true);
-        telling.start();
-        try (var there = new RpcClient(destination())) {
-            long next = revision > 0 ? revision : copyAll(there) + 1;
-            follow(there, next);
+        requireArgs(1, 1, "make-mirror takes one destination argument");
+        var reporter = new Thread(this::reportProgress, "progress");
+        reporter.setDaemon(true);
+        reporter.start();
+        try (var destinationClient = new RpcClient(destination())) {
+            long next = revision > 0 ? revision : copyAll(destinationClient) + 1;
+            follow(destinationClient, next);
         }
         throw CommandException.error("the watch was closed");
     }
 
     private RpcClient.Settings destination() {
-        var here = flags().settings();
+        var source = flags().settings();
         int colon = destUser.indexOf(':');
         boolean plain = destInsecure && destCacert == null && destCert == null;
-        var endpoint = words.getFirst().contains("://")
-                ? words.getFirst()
-                : (plain ? "http://" : "https://") + words.getFirst();
+        var endpoint =
+                args.getFirst().contains("://") ? args.getFirst() : (plain ? "http://" : "https://") + args.getFirst();
         return new RpcClient.Settings(
                 List.of(flags().url(endpoint)),
                 new TlsOptions(destCacert, destCert, destKey, false),
-                here.dialTimeout(),
-                here.callTimeout(),
+                source.dialTimeout(),
+                source.callTimeout(),
                 colon < 0 ? destUser : destUser.substring(0, colon),
                 colon < 0 ? destPassword : destUser.substring(colon + 1),
                 "");
     }
 
-    private void tell() {
+    private void reportProgress() {
         try {
             while (true) {
-                Thread.sleep(TELL_MILLIS);
-                line(copied.get());
+                Thread.sleep(PROGRESS_INTERVAL_MILLIS);
+                println(copied.get());
                 flush();
             }
         } catch (InterruptedException e) {
@@ -114,7 +113,7 @@ final class MakeMirrorCommand extends ClientCommand {
         }
     }
 
-    private ByteString there(ByteString key) {
+    private ByteString destinationKey(ByteString key) {
         if (!noDestPrefix && destPrefix.isEmpty()) return key;
         return bytes(destPrefix).concat(key.substring(bytes(prefix).size()));
     }
@@ -127,9 +126,9 @@ final class MakeMirrorCommand extends ClientCommand {
                 .setRangeEnd(range.end())
                 .setLimit(1000);
         while (true) {
-            var page = ask(KVGrpc.getRangeMethod(), request.build());
+            var page = call(KVGrpc.getRangeMethod(), request.build());
             if (request.getRevision() == 0) request.setRevision(page.getHeader().getRevision());
-            for (var pair : page.getKvsList()) put(to, pair.getKey(), pair.getValue());
+            for (var kv : page.getKvsList()) put(to, kv.getKey(), kv.getValue());
             send(to);
             if (!page.getMore()) return request.getRevision();
             request.setKey(page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[] {0})));
@@ -137,7 +136,7 @@ final class MakeMirrorCommand extends ClientCommand {
     }
 
     private void put(RpcClient to, ByteString key, ByteString value) {
-        var put = PutRequest.newBuilder().setKey(there(key)).setValue(value);
+        var put = PutRequest.newBuilder().setKey(destinationKey(key)).setValue(value);
         add(to, RequestOp.newBuilder().setRequestPut(put));
     }
 
@@ -155,36 +154,36 @@ final class MakeMirrorCommand extends ClientCommand {
 
     private void follow(RpcClient to, long from) {
         var range = Range.of(List.of(prefix), true, false);
-        try (var stream = remote().stream(WatchGrpc.getWatchMethod())) {
+        try (var stream = client().stream(WatchGrpc.getWatchMethod())) {
             var create = WatchCreateRequest.newBuilder()
                     .setKey(range.key())
                     .setRangeEnd(range.end())
                     .setStartRevision(from)
                     .setFragment(true);
             stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
-            for (var answer = stream.next(Long.MAX_VALUE); answer != null; answer = stream.next(Long.MAX_VALUE)) {
-                if (answer.getCanceled()) {
+            for (var response = stream.next(Long.MAX_VALUE); response != null; response = stream.next(Long.MAX_VALUE)) {
+                if (response.getCanceled()) {
                     throw CommandException.error(
-                            answer.getCompactRevision() > 0
+                            response.getCompactRevision() > 0
                                     ? "etcdserver: mvcc: required revision has been compacted"
-                                    : answer.getCancelReason());
+                                    : response.getCancelReason());
                 }
-                apply(to, answer);
+                apply(to, response);
             }
         }
     }
 
     /** Writes the changes of one revision in one transaction, as far as they fit. */
-    private void apply(RpcClient to, WatchResponse answer) {
+    private void apply(RpcClient to, WatchResponse response) {
         long last = 0;
-        for (var event : answer.getEventsList()) {
-            var pair = event.getKv();
-            if (pair.getModRevision() != last) send(to);
-            last = pair.getModRevision();
+        for (var event : response.getEventsList()) {
+            var kv = event.getKv();
+            if (kv.getModRevision() != last) send(to);
+            last = kv.getModRevision();
             if (event.getType() == Event.EventType.PUT) {
-                put(to, pair.getKey(), pair.getValue());
+                put(to, kv.getKey(), kv.getValue());
             } else {
-                var delete = DeleteRangeRequest.newBuilder().setKey(there(pair.getKey()));
+                var delete = DeleteRangeRequest.newBuilder().setKey(destinationKey(kv.getKey()));
                 add(to, RequestOp.newBuilder().setRequestDeleteRange(delete));
             }
         }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         description = "Manages cluster membership.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
-            MemberCommands.All.class,
+            MemberCommands.ListCommand.class,
             MemberCommands.Add.class,
             MemberCommands.Remove.class,
             MemberCommands.Update.class,
@@ -34,37 +34,37 @@ final class MemberCommands extends CommandGroup {
         return "%16s".formatted(Long.toHexString(id));
     }
 
-    private static long id(String word) {
+    private static long id(String arg) {
         return GoText.number(
-                word, 16, false, "bad member ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
+                arg, 16, false, "bad member ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
     }
 
     @Command(name = "list", description = "Lists all members.")
-    static final class All extends ClientCommand {
+    static final class ListCommand extends ClientCommand {
         @Option(names = "--consistency", description = "l for linearizable, s for serializable (default l)")
         String consistency = "l";
 
         @Override
         int run() {
             var request = MemberListRequest.newBuilder().setLinearizable(!consistency.equals("s"));
-            var answer = ask(ClusterGrpc.getMemberListMethod(), request.build());
+            var response = call(ClusterGrpc.getMemberListMethod(), request.build());
             if (format().equals("table")) {
                 var table = new Table(COLUMNS);
-                answer.getMembersList()
+                response.getMembersList()
                         .forEach(member -> table.row(cells(member).toArray(String[]::new)));
                 print(table.toString());
                 return 0;
             }
             if (format().equals("json")) {
-                line(new GoJson(flags().hex).text(answer));
+                println(new GoJson(flags().hex).text(response));
                 return 0;
             }
-            return show(
-                    answer,
-                    () -> answer.getMembersList().forEach(member -> line(String.join(", ", cells(member)))),
+            return printFormatted(
+                    response,
+                    () -> response.getMembersList().forEach(member -> println(String.join(", ", cells(member)))),
                     () -> {
-                        fields(answer.getHeader());
-                        answer.getMembersList().forEach(this::fields);
+                        printFields(response.getHeader());
+                        response.getMembersList().forEach(this::fields);
                     });
         }
 
@@ -79,12 +79,12 @@ final class MemberCommands extends CommandGroup {
         }
 
         private void fields(Member member) {
-            line("\"ID\" : " + idText(member.getID()));
-            line("\"Name\" : " + GoText.quoted(member.getName()));
-            member.getPeerURLsList().forEach(url -> line("\"PeerURL\" : " + GoText.quoted(url)));
-            member.getClientURLsList().forEach(url -> line("\"ClientURL\" : " + GoText.quoted(url)));
-            line("\"IsLearner\" : " + member.getIsLearner());
-            line("");
+            println("\"ID\" : " + idText(member.getID()));
+            println("\"Name\" : " + GoText.quote(member.getName()));
+            member.getPeerURLsList().forEach(url -> println("\"PeerURL\" : " + GoText.quote(url)));
+            member.getClientURLsList().forEach(url -> println("\"ClientURL\" : " + GoText.quote(url)));
+            println("\"IsLearner\" : " + member.getIsLearner());
+            println("");
         }
     }
 
@@ -101,32 +101,32 @@ final class MemberCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, words.isEmpty() ? "member name not provided" : "too many arguments");
-            if (peerUrls.isEmpty()) throw bad("member peer urls not provided");
+            requireArgs(1, 1, args.isEmpty() ? "member name not provided" : "too many arguments");
+            if (peerUrls.isEmpty()) throw badArguments("member peer urls not provided");
             requireFormat("simple", "json", "protobuf");
             var request = MemberAddRequest.newBuilder()
                     .addAllPeerURLs(List.of(peerUrls.split(",")))
                     .setIsLearner(learner);
-            var answer = ask(ClusterGrpc.getMemberAddMethod(), request.build());
-            return show(answer, () -> simple(answer), null);
+            var response = call(ClusterGrpc.getMemberAddMethod(), request.build());
+            return printFormatted(response, () -> simple(response), null);
         }
 
-        private void simple(MemberAddResponse answer) {
-            long id = answer.getMember().getID();
-            line("Member " + hex(id) + " added " + (learner ? "as learner " : "") + "to cluster "
-                    + hex(answer.getHeader().getClusterId()));
-            var name = words.getFirst();
+        private void simple(MemberAddResponse response) {
+            long id = response.getMember().getID();
+            println("Member " + hex(id) + " added " + (learner ? "as learner " : "") + "to cluster "
+                    + hex(response.getHeader().getClusterId()));
+            var name = args.getFirst();
             var cluster = new ArrayList<String>();
-            for (var member : answer.getMembersList()) {
+            for (var member : response.getMembersList()) {
                 for (var url : member.getPeerURLsList()) {
                     cluster.add((member.getID() == id ? name : member.getName()) + "=" + url);
                 }
             }
-            line("");
-            line("ETCD_NAME=" + GoText.quoted(name));
-            line("ETCD_INITIAL_CLUSTER=" + GoText.quoted(String.join(",", cluster)));
-            line("ETCD_INITIAL_ADVERTISE_PEER_URLS=" + GoText.quoted(peerUrls));
-            line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
+            println("");
+            println("ETCD_NAME=" + GoText.quote(name));
+            println("ETCD_INITIAL_CLUSTER=" + GoText.quote(String.join(",", cluster)));
+            println("ETCD_INITIAL_ADVERTISE_PEER_URLS=" + GoText.quote(peerUrls));
+            println("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
         }
     }
 
@@ -134,12 +134,13 @@ final class MemberCommands extends CommandGroup {
     static final class Remove extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "member ID is not provided");
-            long id = id(words.getFirst());
+            requireArgs(1, 1, "member ID is not provided");
+            long id = id(args.getFirst());
             var request = MemberRemoveRequest.newBuilder().setID(id).build();
-            var answer = ask(ClusterGrpc.getMemberRemoveMethod(), request);
-            var header = answer.getHeader();
-            return done(answer, header, "Member " + hex(id) + " removed from cluster " + hex(header.getClusterId()));
+            var response = call(ClusterGrpc.getMemberRemoveMethod(), request);
+            var header = response.getHeader();
+            return printHeaderOnly(
+                    response, header, "Member " + hex(id) + " removed from cluster " + hex(header.getClusterId()));
         }
     }
 
@@ -150,13 +151,14 @@ final class MemberCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "member ID is not provided");
-            long id = id(words.getFirst());
-            if (peerUrls.isEmpty()) throw bad("member peer urls not provided");
+            requireArgs(1, 1, "member ID is not provided");
+            long id = id(args.getFirst());
+            if (peerUrls.isEmpty()) throw badArguments("member peer urls not provided");
             var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls.split(",")));
-            var answer = ask(ClusterGrpc.getMemberUpdateMethod(), request.build());
-            var header = answer.getHeader();
-            return done(answer, header, "Member " + hex(id) + " updated in cluster " + hex(header.getClusterId()));
+            var response = call(ClusterGrpc.getMemberUpdateMethod(), request.build());
+            var header = response.getHeader();
+            return printHeaderOnly(
+                    response, header, "Member " + hex(id) + " updated in cluster " + hex(header.getClusterId()));
         }
     }
 
@@ -164,12 +166,13 @@ final class MemberCommands extends CommandGroup {
     static final class Promote extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "member ID is not provided");
-            long id = id(words.getFirst());
+            requireArgs(1, 1, "member ID is not provided");
+            long id = id(args.getFirst());
             var request = MemberPromoteRequest.newBuilder().setID(id).build();
-            var answer = ask(ClusterGrpc.getMemberPromoteMethod(), request);
-            var header = answer.getHeader();
-            return done(answer, header, "Member " + hex(id) + " promoted in cluster " + hex(header.getClusterId()));
+            var response = call(ClusterGrpc.getMemberPromoteMethod(), request);
+            var header = response.getHeader();
+            return printHeaderOnly(
+                    response, header, "Member " + hex(id) + " promoted in cluster " + hex(header.getClusterId()));
         }
     }
 }

@@ -13,21 +13,21 @@ import picocli.CommandLine.Command;
 final class MoveLeaderCommand extends ClientCommand {
     @Override
     int run() {
-        requireWords(1, 1, "move-leader command needs 1 argument");
+        requireArgs(1, 1, "move-leader command needs 1 argument");
         requireFormat("simple", "json", "protobuf");
-        long target = GoText.number(words.getFirst(), 16, false, "", "", CommandException.BAD_ARGUMENTS);
+        long target = GoText.number(args.getFirst(), 16, false, "", "", CommandException.BAD_ARGUMENTS);
         var settings = flags().settings();
         for (var endpoint : settings.endpoints()) {
-            try (var remote = new RpcClient(settings.at(endpoint))) {
-                var status = remote.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            try (var client = new RpcClient(settings.withEndpoint(endpoint))) {
+                var status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
                 long id = status.getHeader().getMemberId();
                 if (status.getLeader() != id) continue;
                 var request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
-                var answer = remote.call(MaintenanceGrpc.getMoveLeaderMethod(), request);
+                var response = client.call(MaintenanceGrpc.getMoveLeaderMethod(), request);
                 var text = "Leadership transferred from " + Long.toHexString(id) + " to " + Long.toHexString(target);
-                return show(answer, () -> line(text), null);
+                return printFormatted(response, () -> println(text), null);
             }
         }
-        throw bad("no leader endpoint given at [" + String.join(" ", flags().endpoints) + "]");
+        throw badArguments("no leader endpoint given at [" + String.join(" ", flags().endpoints) + "]");
     }
 }

@@ -7,10 +7,10 @@ import picocli.CommandLine.Command;
 final class OptionsCommand extends ClientCommand {
     @Override
     int run() {
-        line("The following options can be passed to any command:\n");
+        println("The following options can be passed to any command:\n");
         for (var flag : Objects.requireNonNull(spec).root().options()) {
             var text = String.join("", flag.description());
-            if (!text.isEmpty()) line("  %-28s%s".formatted(String.join(", ", flag.names()), text));
+            if (!text.isEmpty()) println("  %-28s%s".formatted(String.join(", ", flag.names()), text));
         }
         return 0;
     }

@@ -10,36 +10,36 @@ final class PasswordPrompt {
     private PasswordPrompt() {}
 
     @SuppressWarnings("SystemConsoleNull") // in Java 21 it is null without a terminal
-    static String ask(String prompt) {
+    static String read(String prompt) {
         var console = System.console();
-        if (console == null) return line();
+        if (console == null) return readLine();
         var typed = console.readPassword("%s", prompt);
-        return typed == null ? none() : new String(typed);
+        return typed == null ? failNoInput() : new String(typed);
     }
 
     /** Reads one line without buffering, because another password may follow. */
-    private static String line() {
+    private static String readLine() {
         var line = new ByteArrayOutputStream();
         try {
             for (int next = System.in.read(); next != '\n'; next = System.in.read()) {
                 if (next >= 0) line.write(next);
-                else if (line.size() == 0) return none();
+                else if (line.size() == 0) return failNoInput();
                 else break;
             }
         } catch (IOException e) {
-            return none();
+            return failNoInput();
         }
         return line.toString(StandardCharsets.UTF_8);
     }
 
-    private static String none() {
+    private static String failNoInput() {
         throw CommandException.badArguments("a password is required, but no input is available: use --password");
     }
 
     /** Asks for a new password twice. */
-    static String choose(String user) {
-        var password = ask("Password of " + user + ": ");
-        if (!password.equals(ask("Type password of " + user + " again for confirmation: "))) {
+    static String readNew(String user) {
+        var password = read("Password of " + user + ": ");
+        if (!password.equals(read("Type password of " + user + " again for confirmation: "))) {
             throw CommandException.badArguments("given passwords are different");
         }
         return password;

@@ -15,13 +15,13 @@ abstract class PerEndpointCommand extends ClientCommand {
     boolean cluster;
 
     /** An endpoint as the user wrote it, with a client that the caller must close. */
-    record Server(String name, RpcClient remote) {}
+    record Server(String name, RpcClient client) {}
 
     final List<Server> servers() {
         var names = new ArrayList<String>();
         if (cluster) {
             var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-            for (var member : ask(ClusterGrpc.getMemberListMethod(), request).getMembersList()) {
+            for (var member : call(ClusterGrpc.getMemberListMethod(), request).getMembersList()) {
                 names.addAll(member.getClientURLsList());
             }
         } else {
@@ -31,13 +31,13 @@ abstract class PerEndpointCommand extends ClientCommand {
         var settings = flags().settings();
         return names.stream()
                 .distinct()
-                .map(name -> new Server(name, new RpcClient(settings.at(flags().url(name)))))
+                .map(name -> new Server(name, new RpcClient(settings.withEndpoint(flags().url(name)))))
                 .toList();
     }
 
     /** Prints one line for {@code -w simple}, with the same cells as the table. */
     final void cells(List<String> cells) {
-        line(String.join(", ", cells));
+        println(String.join(", ", cells));
     }
 
     static String json(List<String> objects) {

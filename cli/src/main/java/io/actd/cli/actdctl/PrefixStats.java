@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Counts keys, bytes and writes per prefix. Not thread-safe. */
 final class PrefixStats {
-    private static final int MOST = 10_000;
+    private static final int MAX_PREFIXES = 10_000;
     /** Counts keys without {@code /}, and those of new prefixes when there are too many. */
     private static final ByteString OTHERS = ByteString.EMPTY;
 
@@ -27,16 +27,16 @@ final class PrefixStats {
         }
     }
 
-    private final int given;
+    private final int commonLength;
     private final int depth;
     private final Map<ByteString, Count> counts = new HashMap<>();
 
     /**
-     * @param given the length of the prefix that all keys share
+     * @param commonLength the length of the prefix that all keys share
      * @param depth the number of further {@code /}-terminated segments per prefix
      */
-    PrefixStats(int given, int depth) {
-        this.given = given;
+    PrefixStats(int commonLength, int depth) {
+        this.commonLength = commonLength;
         this.depth = depth;
     }
 
@@ -44,26 +44,26 @@ final class PrefixStats {
         int end = 0;
         int parts = 0;
         // A leading slash does not end a segment.
-        for (int at = Math.max(1, given); at < key.size() && parts < depth; at++) {
+        for (int at = Math.max(1, commonLength); at < key.size() && parts < depth; at++) {
             if (key.byteAt(at) != '/') continue;
             end = at + 1;
             parts++;
         }
-        var prefix = end == 0 ? key.substring(0, Math.min(given, key.size())) : key.substring(0, end);
+        var prefix = end == 0 ? key.substring(0, Math.min(commonLength, key.size())) : key.substring(0, end);
         var known = counts.get(prefix);
         if (known != null) return known;
-        return counts.computeIfAbsent(counts.size() < MOST ? prefix : OTHERS, Count::new);
+        return counts.computeIfAbsent(counts.size() < MAX_PREFIXES ? prefix : OTHERS, Count::new);
     }
 
-    private static long bytes(KeyValue pair) {
-        return (long) pair.getKey().size() + pair.getValue().size();
+    private static long bytes(KeyValue kv) {
+        return (long) kv.getKey().size() + kv.getValue().size();
     }
 
     /** Counts an existing key. */
-    void add(KeyValue pair) {
-        var count = count(pair.getKey());
+    void add(KeyValue kv) {
+        var count = count(kv.getKey());
         count.keys++;
-        count.bytes += bytes(pair);
+        count.bytes += bytes(kv);
     }
 
     /** Counts an event from a watch with {@code prev_kv}. */
@@ -90,7 +90,7 @@ final class PrefixStats {
     }
 
     /** Resets the write counters. */
-    void forgetWrites() {
+    void resetWrites() {
         for (var count : counts.values()) {
             count.writes = 0;
             count.writtenBytes = 0;

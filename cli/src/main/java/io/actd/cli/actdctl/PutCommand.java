@@ -29,22 +29,23 @@ final class PutCommand extends ClientCommand {
     boolean ignoreLease;
 
     PutRequest request(boolean mayRead) {
-        if (words.isEmpty()) throw missing();
-        if (ignoreValue && words.size() > 1) throw bad("put command needs only 1 argument when 'ignore-value' is set");
+        if (args.isEmpty()) throw missing();
+        if (ignoreValue && args.size() > 1)
+            throw badArguments("put command needs only 1 argument when 'ignore-value' is set");
         var request = PutRequest.newBuilder()
-                .setKey(bytes(words.getFirst()))
+                .setKey(bytes(args.getFirst()))
                 .setPrevKv(prevKv)
                 .setIgnoreValue(ignoreValue)
                 .setIgnoreLease(ignoreLease);
-        if (!ignoreValue && words.size() == 1 && !mayRead) throw missing();
-        if (!ignoreValue) request.setValue(words.size() > 1 ? bytes(words.get(1)) : piped());
+        if (!ignoreValue && args.size() == 1 && !mayRead) throw missing();
+        if (!ignoreValue) request.setValue(args.size() > 1 ? bytes(args.get(1)) : piped());
         long id = GoText.number(
                 lease, 16, true, "bad lease ID (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
         return request.setLease(id).build();
     }
 
     private static RuntimeException missing() {
-        return bad("put command needs 1 argument and input from stdin or 2 arguments");
+        return badArguments("put command needs 1 argument and input from stdin or 2 arguments");
     }
 
     private static ByteString piped() {
@@ -60,19 +61,19 @@ final class PutCommand extends ClientCommand {
     @Override
     int run() {
         requireFormat("simple", "json", "protobuf", "fields");
-        return print(ask(KVGrpc.getPutMethod(), request(true)));
+        return print(call(KVGrpc.getPutMethod(), request(true)));
     }
 
-    int print(PutResponse answer) {
-        return show(
-                answer,
+    int print(PutResponse response) {
+        return printFormatted(
+                response,
                 () -> {
-                    line("OK");
-                    if (answer.hasPrevKv()) pair(answer.getPrevKv(), false);
+                    println("OK");
+                    if (response.hasPrevKv()) printKeyValue(response.getPrevKv(), false);
                 },
                 () -> {
-                    fields(answer.getHeader());
-                    if (answer.hasPrevKv()) fields("Prev", answer.getPrevKv());
+                    printFields(response.getHeader());
+                    if (response.hasPrevKv()) printFields("Prev", response.getPrevKv());
                 });
     }
 }

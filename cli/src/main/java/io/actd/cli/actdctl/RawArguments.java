@@ -14,12 +14,12 @@ import java.util.ArrayList;
  * this class represents each non-ASCII byte as a lone surrogate.
  */
 final class RawArguments {
-    private static final char BYTE = 0xdc00;
+    private static final char SURROGATE_BASE = 0xdc00;
 
     private RawArguments() {}
 
     /** Returns the arguments, reread from {@code /proc} if decoding may have corrupted any. */
-    static String[] given(String[] args) {
+    static String[] recover(String[] args) {
         for (var arg : args) {
             if (arg.chars().anyMatch(c -> c > 0x7f || c == '?')) return reread(args);
         }
@@ -41,23 +41,26 @@ final class RawArguments {
         }
     }
 
-    private static String text(ByteString word) {
-        if (word.isValidUtf8()) return word.toStringUtf8();
+    private static String text(ByteString arg) {
+        if (arg.isValidUtf8()) return arg.toStringUtf8();
         var text = new StringBuilder();
-        for (byte b : word) text.append(b < 0 ? (char) (BYTE + (b & 0xff)) : (char) b);
+        for (byte b : arg) text.append(b < 0 ? (char) (SURROGATE_BASE + (b & 0xff)) : (char) b);
         return text.toString();
     }
 
-    static ByteString bytes(String word) {
-        if (word.chars().noneMatch(c -> c > BYTE + 0x7f && c <= BYTE + 0xff)) return ByteString.copyFromUtf8(word);
+    static ByteString bytes(String arg) {
+        if (arg.chars().noneMatch(c -> c > SURROGATE_BASE + 0x7f && c <= SURROGATE_BASE + 0xff))
+            return ByteString.copyFromUtf8(arg);
         var bytes = new ByteArrayOutputStream();
-        for (int i = 0; i < word.length(); i++) {
-            char c = word.charAt(i);
-            if (c > BYTE + 0x7f && c <= BYTE + 0xff && (i == 0 || !Character.isHighSurrogate(word.charAt(i - 1)))) {
-                bytes.write(c - BYTE);
+        for (int i = 0; i < arg.length(); i++) {
+            char c = arg.charAt(i);
+            if (c > SURROGATE_BASE + 0x7f
+                    && c <= SURROGATE_BASE + 0xff
+                    && (i == 0 || !Character.isHighSurrogate(arg.charAt(i - 1)))) {
+                bytes.write(c - SURROGATE_BASE);
             } else {
                 int end = Character.isHighSurrogate(c) ? i + 2 : i + 1;
-                bytes.writeBytes(word.substring(i, end).getBytes(StandardCharsets.UTF_8));
+                bytes.writeBytes(arg.substring(i, end).getBytes(StandardCharsets.UTF_8));
                 i = end - 1;
             }
         }

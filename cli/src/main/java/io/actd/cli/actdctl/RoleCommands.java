@@ -25,28 +25,28 @@ import picocli.CommandLine.Option;
             RoleCommands.Add.class,
             RoleCommands.Delete.class,
             RoleCommands.Get.class,
-            RoleCommands.All.class,
+            RoleCommands.ListCommand.class,
             RoleCommands.GrantPermission.class,
             RoleCommands.RevokePermission.class
         })
 final class RoleCommands extends CommandGroup {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 
-    static void shown(ClientCommand verb, String role, AuthRoleGetResponse answer) {
-        verb.line("Role " + role);
-        verb.line("KV Read:");
-        print(verb, answer, Permission.Type.READ);
-        verb.line("KV Write:");
-        print(verb, answer, Permission.Type.WRITE);
+    static void printRole(ClientCommand command, String role, AuthRoleGetResponse response) {
+        command.println("Role " + role);
+        command.println("KV Read:");
+        print(command, response, Permission.Type.READ);
+        command.println("KV Write:");
+        print(command, response, Permission.Type.WRITE);
     }
 
-    private static void print(ClientCommand verb, AuthRoleGetResponse answer, Permission.Type type) {
-        for (var permission : answer.getPermList()) {
+    private static void print(ClientCommand command, AuthRoleGetResponse response, Permission.Type type) {
+        for (var permission : response.getPermList()) {
             if (permission.getPermType() != type && permission.getPermType() != Permission.Type.READWRITE) continue;
             var key = permission.getKey();
             var end = permission.getRangeEnd();
             boolean prefix = !key.isEmpty() && end.equals(ClientCommand.prefixEnd(key));
-            verb.line("\t" + (end.isEmpty() ? key.toStringUtf8() : range(key, end))
+            command.println("\t" + (end.isEmpty() ? key.toStringUtf8() : range(key, end))
                     + (prefix ? " (prefix " + key.toStringUtf8() + ")" : ""));
         }
     }
@@ -55,12 +55,12 @@ final class RoleCommands extends CommandGroup {
         return "[" + key.toStringUtf8() + ", " + (end.equals(OPEN_END) ? "<open ended>" : end.toStringUtf8() + ")");
     }
 
-    private static ClientCommand.Range permitted(List<String> keys, boolean prefix, boolean fromKey) {
+    private static ClientCommand.Range permissionRange(List<String> keys, boolean prefix, boolean fromKey) {
         if (keys.size() > 1 && (prefix || fromKey)) {
-            throw ClientCommand.bad(
+            throw ClientCommand.badArguments(
                     "unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
         }
-        if (prefix && fromKey) throw ClientCommand.bad("--from-key and --prefix flags are mutually exclusive");
+        if (prefix && fromKey) throw ClientCommand.badArguments("--from-key and --prefix flags are mutually exclusive");
         return ClientCommand.Range.of(keys, prefix, fromKey);
     }
 
@@ -68,11 +68,11 @@ final class RoleCommands extends CommandGroup {
     static final class Add extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "role add command requires role name as its argument");
+            requireArgs(1, 1, "role add command requires role name as its argument");
             var request =
-                    AuthRoleAddRequest.newBuilder().setName(words.getFirst()).build();
-            var answer = ask(AuthGrpc.getRoleAddMethod(), request);
-            return done(answer, answer.getHeader(), "Role " + words.getFirst() + " created");
+                    AuthRoleAddRequest.newBuilder().setName(args.getFirst()).build();
+            var response = call(AuthGrpc.getRoleAddMethod(), request);
+            return printHeaderOnly(response, response.getHeader(), "Role " + args.getFirst() + " created");
         }
     }
 
@@ -80,11 +80,11 @@ final class RoleCommands extends CommandGroup {
     static final class Delete extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "role delete command requires role name as its argument");
+            requireArgs(1, 1, "role delete command requires role name as its argument");
             var request =
-                    AuthRoleDeleteRequest.newBuilder().setRole(words.getFirst()).build();
-            var answer = ask(AuthGrpc.getRoleDeleteMethod(), request);
-            return done(answer, answer.getHeader(), "Role " + words.getFirst() + " deleted");
+                    AuthRoleDeleteRequest.newBuilder().setRole(args.getFirst()).build();
+            var response = call(AuthGrpc.getRoleDeleteMethod(), request);
+            return printHeaderOnly(response, response.getHeader(), "Role " + args.getFirst() + " deleted");
         }
     }
 
@@ -92,33 +92,33 @@ final class RoleCommands extends CommandGroup {
     static final class Get extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "role get command requires role name as its argument");
+            requireArgs(1, 1, "role get command requires role name as its argument");
             requireFormat("simple", "json", "protobuf", "fields");
             var request =
-                    AuthRoleGetRequest.newBuilder().setRole(words.getFirst()).build();
-            var answer = ask(AuthGrpc.getRoleGetMethod(), request);
-            return show(answer, () -> shown(this, words.getFirst(), answer), () -> {
-                fields(answer.getHeader());
-                for (var permission : answer.getPermList()) {
-                    line("\"PermType\" :  " + permission.getPermType());
-                    line("\"Key\" : " + GoText.quoted(permission.getKey()));
-                    line("\"RangeEnd\" : " + GoText.quoted(permission.getRangeEnd()));
+                    AuthRoleGetRequest.newBuilder().setRole(args.getFirst()).build();
+            var response = call(AuthGrpc.getRoleGetMethod(), request);
+            return printFormatted(response, () -> printRole(this, args.getFirst(), response), () -> {
+                printFields(response.getHeader());
+                for (var permission : response.getPermList()) {
+                    println("\"PermType\" :  " + permission.getPermType());
+                    println("\"Key\" : " + GoText.quote(permission.getKey()));
+                    println("\"RangeEnd\" : " + GoText.quote(permission.getRangeEnd()));
                 }
             });
         }
     }
 
     @Command(name = "list", description = "Lists all roles.")
-    static final class All extends ClientCommand {
+    static final class ListCommand extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "role list command requires no arguments");
+            requireArgs(0, 0, "role list command requires no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            var answer = ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
-            return show(answer, () -> answer.getRolesList().forEach(this::line), () -> {
-                fields(answer.getHeader());
-                line("\"Roles\" : "
-                        + answer.getRolesList().stream().map(GoText::quoted).collect(Collectors.joining(" ")));
+            var response = call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+            return printFormatted(response, () -> response.getRolesList().forEach(this::println), () -> {
+                printFields(response.getHeader());
+                println("\"Roles\" : "
+                        + response.getRolesList().stream().map(GoText::quote).collect(Collectors.joining(" ")));
             });
         }
     }
@@ -139,24 +139,26 @@ final class RoleCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(
+            requireArgs(
                     3, 4, "role grant command requires role name, permission type, and key [endkey] as its argument");
-            var type = TYPES.get(words.get(1).toLowerCase(Locale.ROOT));
-            if (type == null) throw bad("invalid permission type: " + words.get(1));
-            var range = permitted(words.subList(2, words.size()), prefix, fromKey);
+            var type = TYPES.get(args.get(1).toLowerCase(Locale.ROOT));
+            if (type == null) throw badArguments("invalid permission type: " + args.get(1));
+            var range = permissionRange(args.subList(2, args.size()), prefix, fromKey);
             var permission = Permission.newBuilder()
                     .setPermType(type)
                     .setKey(range.key())
                     .setRangeEnd(range.end());
             var request = AuthRoleGrantPermissionRequest.newBuilder()
-                    .setName(words.getFirst())
+                    .setName(args.getFirst())
                     .setPerm(permission);
-            var answer = ask(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
-            return done(answer, answer.getHeader(), "Role " + words.getFirst() + " updated");
+            var response = call(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
+            return printHeaderOnly(response, response.getHeader(), "Role " + args.getFirst() + " updated");
         }
     }
 
-    @Command(name = "revoke-permission", description = "Revokes a permission from a role: revoke-permission ROLE KEY [END].")
+    @Command(
+            name = "revoke-permission",
+            description = "Revokes a permission from a role: revoke-permission ROLE KEY [END].")
     static final class RevokePermission extends ClientCommand {
         @Option(names = "--prefix", description = "selects all keys with this prefix")
         boolean prefix;
@@ -166,18 +168,19 @@ final class RoleCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(2, 3, "role revoke-permission command requires role name and key [endkey] as its argument");
-            var role = words.getFirst();
-            var range = permitted(words.subList(1, words.size()), prefix, fromKey);
+            requireArgs(2, 3, "role revoke-permission command requires role name and key [endkey] as its argument");
+            var role = args.getFirst();
+            var range = permissionRange(args.subList(1, args.size()), prefix, fromKey);
             var request = AuthRoleRevokePermissionRequest.newBuilder()
                     .setRole(role)
                     .setKey(range.key())
                     .setRangeEnd(range.end());
-            var answer = ask(AuthGrpc.getRoleRevokePermissionMethod(), request.build());
+            var response = call(AuthGrpc.getRoleRevokePermissionMethod(), request.build());
             var what = range.end().isEmpty()
                     ? "key " + range.key().toStringUtf8()
                     : "range " + range(range.key(), range.end());
-            return done(answer, answer.getHeader(), "Permission of " + what + " is revoked from role " + role);
+            return printHeaderOnly(
+                    response, response.getHeader(), "Permission of " + what + " is revoked from role " + role);
         }
     }
 }

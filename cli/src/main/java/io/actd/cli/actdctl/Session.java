@@ -13,29 +13,29 @@ import io.actd.protocol.api.RangeResponse;
 
 /** A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. */
 final class Session {
-    private final RpcClient remote;
+    private final RpcClient client;
     private final long lease;
     /** Keeps the lease alive; exits when the lease expires or the stream fails. */
-    private final Thread renewing;
+    private final Thread keepAliveThread;
 
-    Session(RpcClient remote, long ttlSeconds) {
-        this.remote = remote;
+    Session(RpcClient client, long ttlSeconds) {
+        this.client = client;
         var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
-        this.lease = remote.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
-        this.renewing = new Thread(() -> renew(ttlSeconds), "lease");
-        renewing.setDaemon(true);
-        renewing.start();
+        this.lease = client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
+        this.keepAliveThread = new Thread(() -> keepAlive(ttlSeconds), "lease");
+        keepAliveThread.setDaemon(true);
+        keepAliveThread.start();
     }
 
-    private void renew(long ttlSeconds) {
+    private void keepAlive(long ttlSeconds) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-        try (var own = new RpcClient(remote.settings());
+        try (var own = new RpcClient(client.settings());
                 var stream = own.stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
             while (true) {
                 stream.send(request, false);
-                var answer = stream.next(ttlSeconds * 1_000_000_000);
-                if (answer == null || answer.getTTL() <= 0) break;
-                Thread.sleep(Math.max(1, answer.getTTL() * 1000 / 3));
+                var response = stream.next(ttlSeconds * 1_000_000_000);
+                if (response == null || response.getTTL() <= 0) break;
+                Thread.sleep(Math.max(1, response.getTTL() * 1000 / 3));
             }
         } catch (RuntimeException | InterruptedException e) {
             // the thread's exit signals the end of the session
@@ -48,7 +48,7 @@ final class Session {
 
     /** Reads a key of this session. Fails if it was deleted. */
     RangeResponse read(ByteString key) {
-        var response = remote.call(
+        var response = client.call(
                 KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build());
         if (response.getKvsCount() == 0) throw CommandException.error("mutex: session is expired");
         return response;
@@ -57,14 +57,14 @@ final class Session {
     /** Blocks until the lease is no longer kept alive. */
     void awaitExpiry() {
         try {
-            renewing.join();
+            keepAliveThread.join();
         } catch (InterruptedException e) {
             throw CommandException.error("interrupted");
         }
     }
 
     /** Revokes the lease, which deletes its keys, over another connection. */
-    void closeBy(RpcClient other) {
+    void revokeWith(RpcClient other) {
         var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
         other.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
     }

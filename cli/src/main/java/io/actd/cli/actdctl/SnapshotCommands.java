@@ -36,17 +36,17 @@ final class SnapshotCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "snapshot save expects one argument <filename>");
+            requireArgs(1, 1, "snapshot save expects one argument <filename>");
             if (flags().urls().size() != 1) {
                 throw new CommandException(
                         NOT_SAVED,
                         "snapshot must be requested to one selected node, not multiple " + flags().endpoints);
             }
-            var file = Path.of(words.getFirst()).toAbsolutePath();
+            var file = Path.of(args.getFirst()).toAbsolutePath();
             var part = file.resolveSibling(file.getFileName() + ".part");
             try {
                 var version = save(
-                        remote(),
+                        client(),
                         part,
                         flags().commandTimeout == null
                                 ? Long.MAX_VALUE
@@ -55,8 +55,8 @@ final class SnapshotCommands extends CommandGroup {
                 try (var directory = FileChannel.open(file.resolveSibling("."))) {
                     directory.force(true);
                 }
-                line("Snapshot saved at " + words.getFirst());
-                if (!version.isEmpty()) line("Server version " + version);
+                println("Snapshot saved at " + args.getFirst());
+                if (!version.isEmpty()) println("Server version " + version);
                 return 0;
             } catch (IOException e) {
                 throw new CommandException(NOT_SAVED, CommandRunner.reason(e));
@@ -72,12 +72,12 @@ final class SnapshotCommands extends CommandGroup {
          *
          * @param nanos the timeout for each chunk
          */
-        static String save(RpcClient remote, Path part, long nanos) throws IOException {
+        static String save(RpcClient client, Path part, long nanos) throws IOException {
             Files.deleteIfExists(part);
             var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
             var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
             try (var out = FileChannel.open(part, options, ownerOnly);
-                    var stream = remote.stream(MaintenanceGrpc.getSnapshotMethod())) {
+                    var stream = client.stream(MaintenanceGrpc.getSnapshotMethod())) {
                 stream.send(SnapshotRequest.getDefaultInstance(), true);
                 var sha256 = MessageDigest.getInstance("SHA-256");
                 byte[] last = {};

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         })
 final class TopCommand extends ClientCommand {
     private static final long PAGE_BYTES = 2 << 20;
-    private static final long LARGEST_PAGE = 1000;
+    private static final long MAX_PAGE_KEYS = 1000;
     private static final String CLEAR = "\u001b[H\u001b[J";
 
     @Option(names = "--depth", description = "number of /-terminated segments per prefix (default ${DEFAULT-VALUE})")
@@ -50,36 +50,36 @@ final class TopCommand extends ClientCommand {
 
     @Override
     int run() {
-        requireWords(0, 1, "top takes at most one argument: a prefix");
+        requireArgs(0, 1, "top takes at most one argument: a prefix");
         requireFormat("simple", "json");
-        var range = Range.of(words.isEmpty() ? List.of("") : words, true, false);
-        int given = words.isEmpty() ? 0 : bytes(words.getFirst()).size();
-        boolean begun = false;
+        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
+        int given = args.isEmpty() ? 0 : bytes(args.getFirst()).size();
+        boolean started = false;
         while (true) {
-            try (var remote = new RpcClient(flags().settings())) {
+            try (var client = new RpcClient(flags().settings())) {
                 var prefixes = new PrefixStats(given, depth);
-                long revision = readAll(remote, range, prefixes);
-                begun = true;
+                long revision = readAll(client, range, prefixes);
+                started = true;
                 if (once) {
-                    show(prefixes, revision, 0);
+                    printStats(prefixes, revision, 0);
                     return 0;
                 }
-                follow(remote, range, prefixes, revision);
+                follow(client, range, prefixes, revision);
             } catch (RpcException e) {
-                if (!begun || e.code() != RpcException.UNAVAILABLE) throw e;
-                complain(e.text() + "; retrying");
+                if (!started || e.code() != RpcException.UNAVAILABLE) throw e;
+                printError(e.text() + "; retrying");
             }
         }
     }
 
     /** Counts all keys at one revision, and returns that revision. */
-    private static long readAll(RpcClient remote, Range range, PrefixStats prefixes) {
+    private static long readAll(RpcClient client, Range range, PrefixStats prefixes) {
         long revision = 0;
         long limit = 20;
         var from = range.key();
         try (var progress = new ProgressBar("reading", 0)) {
             while (true) {
-                var page = remote.call(
+                var page = client.call(
                         KVGrpc.getRangeMethod(),
                         RangeRequest.newBuilder()
                                 .setKey(from)
@@ -93,12 +93,12 @@ final class TopCommand extends ClientCommand {
                 long bytes = page.getSerializedSize();
                 progress.add(bytes);
                 from = page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
-                limit = Math.clamp(PAGE_BYTES * page.getKvsCount() / bytes, 1, LARGEST_PAGE);
+                limit = Math.clamp(PAGE_BYTES * page.getKvsCount() / bytes, 1, MAX_PAGE_KEYS);
             }
         }
     }
 
-    private void follow(RpcClient remote, Range range, PrefixStats prefixes, long from) {
+    private void follow(RpcClient client, Range range, PrefixStats prefixes, long from) {
         var watch = WatchCreateRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
@@ -107,23 +107,23 @@ final class TopCommand extends ClientCommand {
                 .setFragment(true);
         long everyNanos = Math.max(1, GoText.duration("interval", interval).toNanos());
         long revision = from;
-        try (var stream = remote.stream(WatchGrpc.getWatchMethod())) {
+        try (var stream = client.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
-            show(prefixes, revision, 0);
-            for (long shown = System.nanoTime(); ; ) {
-                long left = shown + everyNanos - System.nanoTime();
-                var answer = left <= 0 ? null : BackupRecorder.next(stream, left);
-                if (answer != null) {
-                    if (answer.getCanceled())
+            printStats(prefixes, revision, 0);
+            for (long printed = System.nanoTime(); ; ) {
+                long left = printed + everyNanos - System.nanoTime();
+                var response = left <= 0 ? null : BackupRecorder.next(stream, left);
+                if (response != null) {
+                    if (response.getCanceled())
                         throw new RpcException(RpcException.UNAVAILABLE, "the watch was canceled");
-                    answer.getEventsList().forEach(prefixes::add);
-                    revision = Math.max(revision, answer.getHeader().getRevision());
+                    response.getEventsList().forEach(prefixes::add);
+                    revision = Math.max(revision, response.getHeader().getRevision());
                     continue;
                 }
                 long now = System.nanoTime();
-                show(prefixes, revision, (now - shown) / 1e9);
-                prefixes.forgetWrites();
-                shown = now;
+                printStats(prefixes, revision, (now - printed) / 1e9);
+                prefixes.resetWrites();
+                printed = now;
             }
         }
     }
@@ -131,7 +131,7 @@ final class TopCommand extends ClientCommand {
     /**
      * @param seconds the interval over which the writes were counted
      */
-    private void show(PrefixStats prefixes, long revision, double seconds) {
+    private void printStats(PrefixStats prefixes, long revision, double seconds) {
         var all = prefixes.sorted();
         double per = seconds > 0 ? 1 / seconds : 0;
         long keys = all.stream().mapToLong(count -> count.keys).sum();
@@ -139,23 +139,23 @@ final class TopCommand extends ClientCommand {
         long writes = all.stream().mapToLong(count -> count.writes).sum();
         if (screen && !once) print(CLEAR);
         if (format().equals("simple")) {
-            line(String.format(
+            println(String.format(
                     Locale.ROOT,
                     "revision %d, %d keys, %s, %.0f writes/s",
                     revision,
                     keys,
                     ByteSizes.text(bytes),
                     writes * per));
-            line(String.format("%10s %8s %9s %9s  %s", "KEYS", "SIZE", "WRITES/S", "BYTES/S", "PREFIX"));
+            println(String.format("%10s %8s %9s %9s  %s", "KEYS", "SIZE", "WRITES/S", "BYTES/S", "PREFIX"));
         }
         for (var count : all.subList(0, Math.min(rows, all.size()))) {
-            line(format().equals("simple") ? row(count, per) : json(count, revision, per));
+            println(format().equals("simple") ? row(count, per) : json(count, revision, per));
         }
         flush();
     }
 
     private static String row(PrefixStats.Count count, double per) {
-        var prefix = count.prefix.isEmpty() ? "(others)" : GoText.quoted(count.prefix);
+        var prefix = count.prefix.isEmpty() ? "(others)" : GoText.quote(count.prefix);
         return String.format(
                 Locale.ROOT,
                 "%10d %8s %9.0f %9s  %s",

@@ -47,33 +47,33 @@ final class TxnCommand extends ClientCommand {
 
     @Override
     int run() {
-        requireWords(0, 0, "txn command does not accept argument");
+        requireArgs(0, 0, "txn command does not accept argument");
         requireFormat("simple", "json", "protobuf", "fields");
         var request = TxnRequest.newBuilder();
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (var line : part("compares:", input)) request.addCompare(compare(line));
-        for (var line : part("success requests (get, put, del):", input)) request.addSuccess(operation(line));
-        for (var line : part("failure requests (get, put, del):", input)) request.addFailure(operation(line));
-        var answer = ask(KVGrpc.getTxnMethod(), request.build());
-        return show(
-                answer,
+        for (var line : readSection("compares:", input)) request.addCompare(compare(line));
+        for (var line : readSection("success requests (get, put, del):", input)) request.addSuccess(operation(line));
+        for (var line : readSection("failure requests (get, put, del):", input)) request.addFailure(operation(line));
+        var response = call(KVGrpc.getTxnMethod(), request.build());
+        return printFormatted(
+                response,
                 () -> {
-                    line(answer.getSucceeded() ? "SUCCESS" : "FAILURE");
-                    for (var result : answer.getResponsesList()) {
-                        line("");
+                    println(response.getSucceeded() ? "SUCCESS" : "FAILURE");
+                    for (var result : response.getResponsesList()) {
+                        println("");
                         print(result);
                     }
                 },
                 () -> {
-                    fields(answer.getHeader());
-                    line("\"Succeeded\" : " + answer.getSucceeded());
-                    answer.getResponsesList().forEach(this::print);
+                    printFields(response.getHeader());
+                    println("\"Succeeded\" : " + response.getSucceeded());
+                    response.getResponsesList().forEach(this::print);
                 });
     }
 
-    private List<String> part(String prompt, BufferedReader input) {
+    private List<String> readSection(String prompt, BufferedReader input) {
         if (interactive) {
-            line(prompt);
+            println(prompt);
             flush();
         }
         var lines = new ArrayList<String>();
@@ -81,7 +81,7 @@ final class TxnCommand extends ClientCommand {
             for (var line = input.readLine(); line == null || !line.isBlank(); line = input.readLine()) {
                 // Truncated input must not run a partial transaction.
                 if (line == null) {
-                    complain("unexpected end of input: each of the three sections must end with an empty line");
+                    printError("unexpected end of input: each of the three sections must end with an empty line");
                     throw new CommandException(BAD_INPUT, "EOF");
                 }
                 lines.add(line.strip());
@@ -96,9 +96,9 @@ final class TxnCommand extends ClientCommand {
         var parts = COMPARE.matcher(line);
         if (!parts.matches()) throw new CommandException(BAD_INPUT, "malformed comparison: " + line);
         var key = parts.group(2).strip();
-        var value = GoText.unquoted(parts.group(4));
+        var value = GoText.unquote(parts.group(4));
         var compare = Compare.newBuilder()
-                .setKey(bytes(key.startsWith("\"") ? GoText.unquoted(key) : key))
+                .setKey(bytes(key.startsWith("\"") ? GoText.unquote(key) : key))
                 .setResult(
                         switch (parts.group(3)) {
                             case "=" -> CompareResult.EQUAL;
@@ -126,22 +126,21 @@ final class TxnCommand extends ClientCommand {
     }
 
     static RequestOp operation(String line) {
-        var words = GoText.words(line);
-        var rest = words.subList(1, words.size()).toArray(String[]::new);
+        var args = GoText.splitArgs(line);
+        var rest = args.subList(1, args.size()).toArray(String[]::new);
         try {
-            return switch (words.getFirst()) {
+            return switch (args.getFirst()) {
                 case "get" ->
                     RequestOp.newBuilder()
-                            .setRequestRange(parsed(new GetCommand(), rest).request())
+                            .setRequestRange(parse(new GetCommand(), rest).request())
                             .build();
                 case "put" ->
                     RequestOp.newBuilder()
-                            .setRequestPut(parsed(new PutCommand(), rest).request(false))
+                            .setRequestPut(parse(new PutCommand(), rest).request(false))
                             .build();
                 case "del" ->
                     RequestOp.newBuilder()
-                            .setRequestDeleteRange(
-                                    parsed(new DelCommand(), rest).request())
+                            .setRequestDeleteRange(parse(new DelCommand(), rest).request())
                             .build();
                 default -> throw new CommandException(BAD_INPUT, "invalid txn request: " + line);
             };
@@ -150,23 +149,23 @@ final class TxnCommand extends ClientCommand {
         }
     }
 
-    private static <V extends ClientCommand> V parsed(V verb, String... words) {
-        new CommandLine(verb).parseArgs(words);
-        return verb;
+    private static <V extends ClientCommand> V parse(V command, String... args) {
+        new CommandLine(command).parseArgs(args);
+        return command;
     }
 
     private void print(ResponseOp result) {
         switch (result.getResponseCase()) {
-            case RESPONSE_RANGE -> as(new GetCommand()).print(result.getResponseRange());
-            case RESPONSE_PUT -> as(new PutCommand()).print(result.getResponsePut());
-            case RESPONSE_DELETE_RANGE -> as(new DelCommand()).print(result.getResponseDeleteRange());
-            case RESPONSE_TXN, RESPONSE_NOT_SET -> line("\"Unknown\" : " + result);
+            case RESPONSE_RANGE -> withSharedOutput(new GetCommand()).print(result.getResponseRange());
+            case RESPONSE_PUT -> withSharedOutput(new PutCommand()).print(result.getResponsePut());
+            case RESPONSE_DELETE_RANGE -> withSharedOutput(new DelCommand()).print(result.getResponseDeleteRange());
+            case RESPONSE_TXN, RESPONSE_NOT_SET -> println("\"Unknown\" : " + result);
         }
     }
 
     /** Lets another command print to the output of this command. */
-    private <V extends ClientCommand> V as(V verb) {
-        verb.spec = spec;
-        return verb;
+    private <V extends ClientCommand> V withSharedOutput(V command) {
+        command.spec = spec;
+        return command;
     }
 }

@@ -27,14 +27,14 @@ import picocli.CommandLine.Option;
             UserCommands.Add.class,
             UserCommands.Delete.class,
             UserCommands.Get.class,
-            UserCommands.All.class,
+            UserCommands.ListCommand.class,
             UserCommands.Passwd.class,
             UserCommands.GrantRole.class,
             UserCommands.RevokeRole.class
         })
 final class UserCommands extends CommandGroup {
-    private static String typed(boolean interactive, String user) {
-        if (interactive) return PasswordPrompt.choose(user);
+    private static String readPassword(boolean interactive, String user) {
+        if (interactive) return PasswordPrompt.readNew(user);
         try {
             var line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return line == null ? "" : line;
@@ -60,9 +60,9 @@ final class UserCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "user add command requires user name as its argument");
+            requireArgs(1, 1, "user add command requires user name as its argument");
             requireFormat("simple", "json", "protobuf", "fields");
-            var name = words.getFirst();
+            var name = args.getFirst();
             var request = AuthUserAddRequest.newBuilder()
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(noPassword));
             int colon = name.indexOf(':');
@@ -71,13 +71,13 @@ final class UserCommands extends CommandGroup {
             } else if (!newPassword.isEmpty()) {
                 request.setName(name).setPassword(newPassword);
             } else if (colon >= 0) {
-                if (colon == 0) throw bad("empty user name is not allowed");
+                if (colon == 0) throw badArguments("empty user name is not allowed");
                 request.setName(name.substring(0, colon)).setPassword(name.substring(colon + 1));
             } else {
-                request.setName(name).setPassword(typed(interactive, name));
+                request.setName(name).setPassword(readPassword(interactive, name));
             }
-            var answer = ask(AuthGrpc.getUserAddMethod(), request.build());
-            return done(answer, answer.getHeader(), "User " + request.getName() + " created");
+            var response = call(AuthGrpc.getUserAddMethod(), request.build());
+            return printHeaderOnly(response, response.getHeader(), "User " + request.getName() + " created");
         }
     }
 
@@ -85,11 +85,11 @@ final class UserCommands extends CommandGroup {
     static final class Delete extends ClientCommand {
         @Override
         int run() {
-            requireWords(1, 1, "user delete command requires user name as its argument");
+            requireArgs(1, 1, "user delete command requires user name as its argument");
             var request =
-                    AuthUserDeleteRequest.newBuilder().setName(words.getFirst()).build();
-            var answer = ask(AuthGrpc.getUserDeleteMethod(), request);
-            return done(answer, answer.getHeader(), "User " + words.getFirst() + " deleted");
+                    AuthUserDeleteRequest.newBuilder().setName(args.getFirst()).build();
+            var response = call(AuthGrpc.getUserDeleteMethod(), request);
+            return printHeaderOnly(response, response.getHeader(), "User " + args.getFirst() + " deleted");
         }
     }
 
@@ -100,39 +100,39 @@ final class UserCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "user get command requires user name as its argument");
+            requireArgs(1, 1, "user get command requires user name as its argument");
             requireFormat("simple", "json", "protobuf");
-            var name = words.getFirst();
-            var answer = ask(
+            var name = args.getFirst();
+            var response = call(
                     AuthGrpc.getUserGetMethod(),
                     AuthUserGetRequest.newBuilder().setName(name).build());
             if (!detail) {
-                return show(answer, () -> line("User: " + name + "\nRoles:" + spaced(answer)), null);
+                return printFormatted(response, () -> println("User: " + name + "\nRoles:" + spaced(response)), null);
             }
-            line("User: " + name);
-            for (var role : answer.getRolesList()) {
-                line("");
-                var found = ask(
+            println("User: " + name);
+            for (var role : response.getRolesList()) {
+                println("");
+                var found = call(
                         AuthGrpc.getRoleGetMethod(),
                         AuthRoleGetRequest.newBuilder().setRole(role).build());
-                show(found, () -> RoleCommands.shown(this, role, found), null);
+                printFormatted(found, () -> RoleCommands.printRole(this, role, found), null);
             }
             return 0;
         }
 
-        private static String spaced(AuthUserGetResponse answer) {
-            return answer.getRolesCount() == 0 ? "" : " " + String.join(" ", answer.getRolesList());
+        private static String spaced(AuthUserGetResponse response) {
+            return response.getRolesCount() == 0 ? "" : " " + String.join(" ", response.getRolesList());
         }
     }
 
     @Command(name = "list", description = "Lists all users.")
-    static final class All extends ClientCommand {
+    static final class ListCommand extends ClientCommand {
         @Override
         int run() {
-            requireWords(0, 0, "user list command requires no arguments");
+            requireArgs(0, 0, "user list command requires no arguments");
             requireFormat("simple", "json", "protobuf");
-            var answer = ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
-            return show(answer, () -> answer.getUsersList().forEach(this::line), null);
+            var response = call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
+            return printFormatted(response, () -> response.getUsersList().forEach(this::println), null);
         }
     }
 
@@ -147,12 +147,13 @@ final class UserCommands extends CommandGroup {
 
         @Override
         int run() {
-            requireWords(1, 1, "user passwd command requires user name as its argument");
-            var name = words.getFirst();
-            var request =
-                    AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(typed(interactive, name));
-            var answer = ask(AuthGrpc.getUserChangePasswordMethod(), request.build());
-            return done(answer, answer.getHeader(), "Password updated");
+            requireArgs(1, 1, "user passwd command requires user name as its argument");
+            var name = args.getFirst();
+            var request = AuthUserChangePasswordRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(readPassword(interactive, name));
+            var response = call(AuthGrpc.getUserChangePasswordMethod(), request.build());
+            return printHeaderOnly(response, response.getHeader(), "Password updated");
         }
     }
 
@@ -160,13 +161,14 @@ final class UserCommands extends CommandGroup {
     static final class GrantRole extends ClientCommand {
         @Override
         int run() {
-            requireWords(2, 2, "user grant command requires user name and role name as its argument");
+            requireArgs(2, 2, "user grant command requires user name and role name as its argument");
             var request = AuthUserGrantRoleRequest.newBuilder()
-                    .setUser(words.get(0))
-                    .setRole(words.get(1))
+                    .setUser(args.get(0))
+                    .setRole(args.get(1))
                     .build();
-            var answer = ask(AuthGrpc.getUserGrantRoleMethod(), request);
-            return done(answer, answer.getHeader(), "Role " + words.get(1) + " is granted to user " + words.get(0));
+            var response = call(AuthGrpc.getUserGrantRoleMethod(), request);
+            return printHeaderOnly(
+                    response, response.getHeader(), "Role " + args.get(1) + " is granted to user " + args.get(0));
         }
     }
 
@@ -174,13 +176,14 @@ final class UserCommands extends CommandGroup {
     static final class RevokeRole extends ClientCommand {
         @Override
         int run() {
-            requireWords(2, 2, "user revoke-role requires user name and role name as its argument");
+            requireArgs(2, 2, "user revoke-role requires user name and role name as its argument");
             var request = AuthUserRevokeRoleRequest.newBuilder()
-                    .setName(words.get(0))
-                    .setRole(words.get(1))
+                    .setName(args.get(0))
+                    .setRole(args.get(1))
                     .build();
-            var answer = ask(AuthGrpc.getUserRevokeRoleMethod(), request);
-            return done(answer, answer.getHeader(), "Role " + words.get(1) + " is revoked from user " + words.get(0));
+            var response = call(AuthGrpc.getUserRevokeRoleMethod(), request);
+            return printHeaderOnly(
+                    response, response.getHeader(), "Role " + args.get(1) + " is revoked from user " + args.get(0));
         }
     }
 }

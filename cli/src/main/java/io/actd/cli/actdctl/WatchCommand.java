@@ -37,7 +37,7 @@ import picocli.CommandLine.ParameterException;
         footer = {"", "Example:", "  actdctl watch --prefix config/ -- ./reload"})
 final class WatchCommand extends ClientCommand {
     private static final int CANCELED = 5;
-    private static final long A_WHILE_MILLIS = 500;
+    private static final long RETRY_DELAY_MILLIS = 500;
 
     @Option(
             names = {"-i", "--interactive"},
@@ -63,19 +63,21 @@ final class WatchCommand extends ClientCommand {
         requireFormat("simple", "json", "fields");
         if (!interactive) return watch(this);
         try (var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            for (var line = lines.readLine(); line != null; line = lines.readLine()) obey(GoText.words(line));
+            for (var line = lines.readLine(); line != null; line = lines.readLine())
+                runInteractive(GoText.splitArgs(line));
         } catch (IOException e) {
             throw new CommandException(3, "Error reading watch request line: " + e.getMessage());
         }
         throw new CommandException(3, "error reading watch request line: EOF");
     }
 
-    private void obey(List<String> line) {
+    private void runInteractive(List<String> line) {
         if (line.isEmpty()) return;
         switch (line.getFirst()) {
             case "progress" -> {
-                var ask = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
-                for (var stream : open) stream.send(ask.build(), false);
+                var progressRequest =
+                        WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
+                for (var stream : open) stream.send(progressRequest.build(), false);
             }
             case "watch" -> {
                 var other = new WatchCommand();
@@ -84,64 +86,64 @@ final class WatchCommand extends ClientCommand {
                             .parseArgs(line.subList(1, line.size()).toArray(String[]::new));
                     range(other);
                 } catch (ParameterException | CommandException e) {
-                    complain("Invalid command " + String.join(" ", line) + " (" + e.getMessage() + ")");
+                    printError("Invalid command " + String.join(" ", line) + " (" + e.getMessage() + ")");
                     return;
                 }
-                Thread.startVirtualThread(() -> watchAside(other));
+                Thread.startVirtualThread(() -> watchInBackground(other));
             }
-            default -> complain("Invalid command " + line.getFirst() + " (only support watch and progress)");
+            default -> printError("Invalid command " + line.getFirst() + " (only support watch and progress)");
         }
     }
 
     /** Runs an additional watch, whose failure does not affect the others. */
-    private void watchAside(WatchCommand wanted) {
+    private void watchInBackground(WatchCommand options) {
         try {
-            watch(wanted);
+            watch(options);
         } catch (RuntimeException e) {
-            complain("Error: " + CommandRunner.reason(e));
+            printError("Error: " + CommandRunner.reason(e));
         }
     }
 
-    private static List<String> keys(WatchCommand wanted) {
+    private static List<String> keys(WatchCommand options) {
         var key = System.getenv("ETCDCTL_WATCH_KEY");
-        if (key == null) return wanted.words;
-        if (!wanted.words.isEmpty()) throw bad("bad number of arguments (found conflicting environment key)");
+        if (key == null) return options.args;
+        if (!options.args.isEmpty()) throw badArguments("bad number of arguments (found conflicting environment key)");
         var end = System.getenv("ETCDCTL_WATCH_RANGE_END");
         return end == null ? List.of(key) : List.of(key, end);
     }
 
-    private static Range range(WatchCommand wanted) {
-        var keys = keys(wanted);
-        if (keys.isEmpty() || keys.size() > 2 || (keys.size() == 2 && wanted.prefix))
-            throw bad("bad number of arguments");
-        return Range.of(keys, wanted.prefix, false);
+    private static Range range(WatchCommand options) {
+        var keys = keys(options);
+        if (keys.isEmpty() || keys.size() > 2 || (keys.size() == 2 && options.prefix))
+            throw badArguments("bad number of arguments");
+        return Range.of(keys, options.prefix, false);
     }
 
-    private int watch(WatchCommand wanted) {
-        var range = range(wanted);
+    private int watch(WatchCommand options) {
+        var range = range(options);
         var create = WatchCreateRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setFragment(true)
-                .setPrevKv(wanted.prevKv)
-                .setProgressNotify(wanted.progressNotify);
-        var position = new WatchPosition(wanted.revision);
-        boolean begun = false;
+                .setPrevKv(options.prevKv)
+                .setProgressNotify(options.progressNotify);
+        var position = new WatchPosition(options.revision);
+        boolean started = false;
         while (true) {
-            try (var remote = new RpcClient(flags().settings());
-                    var stream = remote.stream(WatchGrpc.getWatchMethod())) {
+            try (var client = new RpcClient(flags().settings());
+                    var stream = client.stream(WatchGrpc.getWatchMethod())) {
                 create.setStartRevision(position.resume());
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
                 open.add(stream);
                 for (var next = next(stream); next != null; next = next(stream)) {
-                    if (next.getCanceled()) return canceled(next);
-                    begun = true;
+                    if (next.getCanceled()) return onCanceled(next);
+                    started = true;
                     var unseen = position.advance(next);
-                    if (unseen != null) show(unseen);
+                    if (unseen != null) printEvents(unseen);
                 }
             } catch (RpcException e) {
-                if (e.code() != RpcException.UNAVAILABLE || !begun) throw e;
-                waitAWhile();
+                if (e.code() != RpcException.UNAVAILABLE || !started) throw e;
+                sleepBeforeRetry();
             }
         }
     }
@@ -150,68 +152,69 @@ final class WatchCommand extends ClientCommand {
         return stream.next(Long.MAX_VALUE);
     }
 
-    private static void waitAWhile() {
+    private static void sleepBeforeRetry() {
         try {
-            Thread.sleep(A_WHILE_MILLIS);
+            Thread.sleep(RETRY_DELAY_MILLIS);
         } catch (InterruptedException e) {
             throw CommandException.error("interrupted");
         }
     }
 
-    private int canceled(WatchResponse last) {
+    private int onCanceled(WatchResponse last) {
         var reason = last.getCompactRevision() > 0
                 ? "etcdserver: mvcc: required revision has been compacted"
                 : last.getCancelReason();
-        complain("watch was canceled (" + reason + ")");
+        printError("watch was canceled (" + reason + ")");
         throw new CommandException(CANCELED, "watch is canceled by the server");
     }
 
-    private synchronized void show(WatchResponse answer) {
-        if (answer.getCreated() && answer.getEventsCount() == 0) return;
-        boolean progress = answer.getEventsCount() == 0;
+    private synchronized void printEvents(WatchResponse response) {
+        if (response.getCreated() && response.getEventsCount() == 0) return;
+        boolean progress = response.getEventsCount() == 0;
         switch (format()) {
             case "simple" -> {
-                if (progress) line("progress notify: " + answer.getHeader().getRevision());
-                answer.getEventsList().forEach(this::simple);
+                if (progress) println("progress notify: " + response.getHeader().getRevision());
+                response.getEventsList().forEach(this::simple);
             }
             case "fields" -> {
-                fields(answer.getHeader());
-                for (var event : answer.getEventsList()) {
-                    line("\"Type\" : " + event.getType());
-                    if (event.hasPrevKv()) fields("Prev", event.getPrevKv());
-                    fields("", event.getKv());
+                printFields(response.getHeader());
+                for (var event : response.getEventsList()) {
+                    println("\"Type\" : " + event.getType());
+                    if (event.hasPrevKv()) printFields("Prev", event.getPrevKv());
+                    printFields("", event.getKv());
                 }
             }
-            default -> line(json(answer));
+            default -> println(json(response));
         }
         flush();
-        if (!flags().command.isEmpty()) answer.getEventsList().forEach(event -> execute(event, answer));
+        if (!flags().command.isEmpty()) response.getEventsList().forEach(event -> execute(event, response));
     }
 
     private void simple(Event event) {
-        line(event.getType());
-        if (event.hasPrevKv()) pair(event.getPrevKv(), false);
-        pair(event.getKv(), false);
+        println(event.getType());
+        if (event.hasPrevKv()) printKeyValue(event.getPrevKv(), false);
+        printKeyValue(event.getKv(), false);
     }
 
-    private static String json(WatchResponse answer) {
-        return "{\"Header\":" + GoJson.of(answer.getHeader()) + ",\"Events\":"
-                + answer.getEventsList().stream().map(GoJson::of).collect(Collectors.joining(",", "[", "]"))
-                + ",\"CompactRevision\":" + answer.getCompactRevision() + ",\"Canceled\":" + answer.getCanceled()
-                + ",\"Created\":" + answer.getCreated() + ",\"CancelReason\":" + GoJson.string(answer.getCancelReason())
+    private static String json(WatchResponse response) {
+        return "{\"Header\":" + GoJson.of(response.getHeader()) + ",\"Events\":"
+                + response.getEventsList().stream().map(GoJson::of).collect(Collectors.joining(",", "[", "]"))
+                + ",\"CompactRevision\":" + response.getCompactRevision() + ",\"Canceled\":" + response.getCanceled()
+                + ",\"Created\":" + response.getCreated() + ",\"CancelReason\":"
+                + GoJson.string(response.getCancelReason())
                 + "}";
     }
 
-    private void execute(Event event, WatchResponse answer) {
+    private void execute(Event event, WatchResponse response) {
         try {
             var process = new ProcessBuilder(new ArrayList<>(flags().command)).inheritIO();
             var environment = process.environment();
             environment.put(
-                    "ETCD_WATCH_REVISION", Long.toString(answer.getHeader().getRevision()));
+                    "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()));
             environment.put(
-                    "ETCD_WATCH_EVENT_TYPE", GoText.quoted(event.getType().name()));
-            environment.put("ETCD_WATCH_KEY", GoText.quoted(event.getKv().getKey()));
-            environment.put("ETCD_WATCH_VALUE", GoText.quoted(event.getKv().getValue()));
+                    "ETCD_WATCH_EVENT_TYPE", GoText.quote(event.getType().name()));
+            environment.put("ETCD_WATCH_KEY", GoText.quote(event.getKv().getKey()));
+            environment.put("ETCD_WATCH_VALUE", GoText.quote(event.getKv().getValue()));
             int code = process.start().waitFor();
             if (code != 0)
                 throw CommandException.error("command " + flags().command + " error (exit status " + code + ")");

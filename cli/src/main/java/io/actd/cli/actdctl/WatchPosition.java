@@ -11,7 +11,7 @@ final class WatchPosition {
     /** The first revision that is not known to be complete; 0 for "from now on". */
     private long revision;
     /** The number of events of that revision that were delivered. */
-    private long passedOn;
+    private long delivered;
     /** The number of events of that revision received on the current watch. */
     private long received;
 
@@ -36,8 +36,8 @@ final class WatchPosition {
         var unseen = response.toBuilder().clearEvents();
         for (var event : response.getEventsList()) {
             moveTo(event.getKv().getModRevision());
-            if (++received <= passedOn) continue;
-            passedOn++;
+            if (++received <= delivered) continue;
+            delivered++;
             unseen.addEvents(event);
         }
         if (!response.getFragment()) moveTo(revision + 1);
@@ -47,7 +47,7 @@ final class WatchPosition {
     private void moveTo(long next) {
         if (next == revision) return;
         revision = next;
-        passedOn = 0;
+        delivered = 0;
         received = 0;
     }
 }

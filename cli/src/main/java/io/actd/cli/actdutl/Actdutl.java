@@ -56,7 +56,7 @@ public final class Actdutl implements Runnable {
     }
 
     /** Returns the text for {@code format}. */
-    static String formatted(String format, String simple, String json, String fields, String table) {
+    static String selectFormat(String format, String simple, String json, String fields, String table) {
         return switch (format) {
             case "simple" -> simple + "\n";
             case "json" -> json + "\n";

@@ -17,14 +17,14 @@ import java.util.function.Consumer;
  * server reported for the same revisions. Keeps keys in memory, but no values.
  */
 final class BackupVerifier {
-    private final Consumer<String> complaints;
+    private final Consumer<String> errors;
     private int snapshots;
     private int files;
     private int hashes;
     private int problems;
 
-    BackupVerifier(Consumer<String> complaints) {
-        this.complaints = complaints;
+    BackupVerifier(Consumer<String> errors) {
+        this.errors = errors;
     }
 
     /** Returns a summary, or throws {@link CommandException} if the backup has problems. */
@@ -39,16 +39,16 @@ final class BackupVerifier {
                 + " replayed hashes match the server's";
     }
 
-    private interface Part {
+    private interface Check {
         void check() throws IOException;
     }
 
-    private void attempt(String what, Part part) {
+    private void attempt(String what, Check step) {
         try {
-            part.check();
+            step.check();
         } catch (IOException | CommandException e) {
             var reason = CommandRunner.reason(e);
-            complaints.accept(reason.contains(what) ? reason : what + ": " + reason);
+            errors.accept(reason.contains(what) ? reason : what + ": " + reason);
             problems++;
         }
     }
@@ -63,16 +63,16 @@ final class BackupVerifier {
         }
         files += series.changes().size();
         if (series.changes().isEmpty()) return;
-        var told = new ArrayList<HashKVResponse>();
+        var serverHash = new ArrayList<HashKVResponse>();
         attempt(series.directory().toString(), () -> {
             try (var reader = series.allChanges()) {
                 while (reader.next((change, sub) -> {})) {
-                    if (reader.message() instanceof HashKVResponse hash) told.add(hash);
+                    if (reader.message() instanceof HashKVResponse hash) serverHash.add(hash);
                 }
             }
         });
         var previous = HashKVResponse.getDefaultInstance();
-        for (var hash : told) {
+        for (var hash : serverHash) {
             if (hash.equals(previous)) continue; // nothing was written between two snapshots
             for (var snapshot : snapshotsBetween(series, previous.getHashRevision(), hash.getHashRevision())) {
                 attempt(snapshot.path().toString(), () -> compare(series, snapshot, hash));
@@ -87,23 +87,23 @@ final class BackupVerifier {
      * saved.
      */
     private static List<SavedSnapshot> snapshotsBetween(BackupSeries series, long from, long to) {
-        var first = series.snapshotBefore(Math.min(from, to));
+        var first = series.snapshotAtOrBefore(Math.min(from, to));
         return series.snapshots().stream()
                 .dropWhile(each -> first != null && each.revision() < first.revision())
-                .filter(each -> each.revision() == to || (each.revision() < to && series.goesOnFrom(each)))
+                .filter(each -> each.revision() == to || (each.revision() < to && series.hasChangesSince(each)))
                 .toList();
     }
 
-    private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse told) throws IOException {
+    private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse serverHash) throws IOException {
         // For a revision it has compacted, the server's hash covers records that the snapshot lacks.
-        if (compacted(snapshot) > told.getCompactRevision()) return;
-        long revision = told.getHashRevision();
+        if (compacted(snapshot) > serverHash.getCompactRevision()) return;
+        long revision = serverHash.getHashRevision();
         var replayed = RevisionRecords.hashKv(
-                rows -> play(series, snapshot, revision, rows), told.getCompactRevision(), revision);
-        if (replayed.hash() != told.getHash()) {
+                records -> replay(series, snapshot, revision, records), serverHash.getCompactRevision(), revision);
+        if (replayed.hash() != serverHash.getHash()) {
             throw new IOException("replaying up to revision " + revision + " gives the hash "
                     + Integer.toUnsignedString(replayed.hash()) + ", and the server had "
-                    + Integer.toUnsignedString(told.getHash()));
+                    + Integer.toUnsignedString(serverHash.getHash()));
         }
         hashes++;
     }
@@ -121,18 +121,19 @@ final class BackupVerifier {
         return revision[0];
     }
 
-    private static void play(BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.RecordConsumer rows)
+    private static void replay(
+            BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.RecordConsumer records)
             throws IOException {
         try (var store = StoreFile.open(snapshot.path())) {
-            store.file().read("key", rows::accept);
+            store.file().read("key", records::accept);
         }
         if (snapshot.revision() == to) return;
-        try (var changes = series.changesBehind(snapshot.revision())) {
+        try (var changes = series.changesAfter(snapshot.revision())) {
             boolean more = true;
-            while (more && changes.revisions().whole() < to) {
+            while (more && changes.revisions().lastComplete() < to) {
                 more = changes.next((change, sub) -> {
                     if (change.getKv().getModRevision() > snapshot.revision())
-                        RevisionRecords.encode(change, sub, rows);
+                        RevisionRecords.encode(change, sub, records);
                 });
             }
         }

@@ -21,28 +21,28 @@ import java.util.Set;
  * server had, is compacted to the same revision, and keeps the leases of live keys. Needs as much memory as a member
  * with these keys.
  */
-record ChangeReplayer(RestorePoint target) implements Restorer.Later {
+record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
     /** For a lease that expired or was revoked before the recorder could fetch its TTL. */
     private static final long UNKNOWN_TTL_SECONDS = 60;
 
     private static final long CACHE_BYTES = 1 << 20;
-    private static final int ROWS_PER_STEP = 10_000;
+    private static final int RECORDS_PER_STEP = 10_000;
 
     @Override
     public long addTo(StoreBuilder store, long revision) throws IOException {
         if (target.revision() == revision) return revision;
-        var ofSnapshot = leases(store.written());
+        var ofSnapshot = leases(store.flush());
         long compacted = put(store, revision);
         var used = new HashSet<Long>();
-        compact(store.written(), Math.min(compacted, target.revision()), used);
-        settleLeases(store, ofSnapshot, used);
+        compact(store.flush(), Math.min(compacted, target.revision()), used);
+        reconcileLeases(store, ofSnapshot, used);
         return target.revision();
     }
 
-    private static Set<Long> leases(Backend engine) {
+    private static Set<Long> leases(Backend backend) {
         var ids = new HashSet<Long>();
-        try (var rows = engine.scan(Bucket.LEASE, new byte[0], null)) {
-            while (rows.next()) ids.add(EtcdRecords.leaseId(rows.key()));
+        try (var records = backend.scan(Bucket.LEASE, new byte[0], null)) {
+            while (records.next()) ids.add(EtcdRecords.leaseId(records.key()));
         }
         return ids;
     }
@@ -50,9 +50,9 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
     /** Writes the changes, and returns the server's compact revision at that point. */
     private long put(StoreBuilder store, long from) throws IOException {
         long compacted = 0;
-        try (var changes = target.series().changesBehind(from);
+        try (var changes = target.series().changesAfter(from);
                 var progress = new ProgressBar("adding changes", 0)) {
-            while (changes.revisions().whole() < target.revision()) {
+            while (changes.revisions().lastComplete() < target.revision()) {
                 boolean more = changes.next((change, sub) -> {
                     long revision = change.getKv().getModRevision();
                     if (revision <= from || revision > target.revision()) return;
@@ -62,8 +62,8 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
                 var message = changes.message();
                 if (message instanceof LeaseTimeToLiveResponse lease) {
                     EtcdRecords.lease(lease.getID(), lease.getGrantedTTL(), store::put);
-                } else if (message instanceof WatchResponse answer && answer.getCanceled()) {
-                    compacted = Math.max(compacted, answer.getCompactRevision());
+                } else if (message instanceof WatchResponse response && response.getCanceled()) {
+                    compacted = Math.max(compacted, response.getCompactRevision());
                 }
                 if (message != null) progress.add(message.getSerializedSize());
             }
@@ -71,14 +71,14 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
         return compacted;
     }
 
-    private static void compact(Backend engine, long revision, Set<Long> usedLeases) {
-        var buffer = new BufferedBackend(engine, DataDirBuilder.ENVIRONMENT.failpoints());
+    private static void compact(Backend backend, long revision, Set<Long> usedLeases) {
+        var buffer = new BufferedBackend(backend, DataDirBuilder.ENVIRONMENT.failpoints());
         var store =
                 MvccStore.load(buffer, DataDirBuilder.ENVIRONMENT, (key, lease) -> usedLeases.add(lease), CACHE_BYTES);
         if (revision > store.compactedRevision()) store.compact(revision);
         flush(buffer);
         for (var run = store.compactionRun(); run != null; run = store.compactionRun()) {
-            while (run.step(ROWS_PER_STEP)) {}
+            while (run.step(RECORDS_PER_STEP)) {}
             flush(buffer);
         }
         store.defragment(nanos -> {});
@@ -90,15 +90,15 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
     }
 
     /** Keeps a lease newer than the snapshot only if a key uses it: the backup does not record revocations. */
-    private static void settleLeases(StoreBuilder store, Set<Long> ofSnapshot, Set<Long> used) {
-        var ended = new WriteBatch();
-        try (var rows = store.written().scan(Bucket.LEASE, new byte[0], null)) {
-            while (rows.next()) {
-                long id = EtcdRecords.leaseId(rows.key());
-                if (!used.remove(id) && !ofSnapshot.contains(id)) ended.delete(Bucket.LEASE, rows.key());
+    private static void reconcileLeases(StoreBuilder store, Set<Long> ofSnapshot, Set<Long> used) {
+        var unused = new WriteBatch();
+        try (var records = store.flush().scan(Bucket.LEASE, new byte[0], null)) {
+            while (records.next()) {
+                long id = EtcdRecords.leaseId(records.key());
+                if (!used.remove(id) && !ofSnapshot.contains(id)) unused.delete(Bucket.LEASE, records.key());
             }
         }
-        if (!ended.isEmpty()) store.written().write(ended, false);
+        if (!unused.isEmpty()) store.flush().write(unused, false);
         for (long unknown : used) EtcdRecords.lease(unknown, UNKNOWN_TTL_SECONDS, store::put);
     }
 }

@@ -35,21 +35,21 @@ final class DataDirBuilder implements AutoCloseable {
             new Failpoints(),
             MemoryBudgets.ofHeap(Runtime.getRuntime().maxMemory()));
 
-    private static final String ASIDE = ".part";
+    private static final String TEMP_SUFFIX = ".part";
 
     private final Path dataDir;
-    private final Path aside;
+    private final Path tempDir;
     private final @Nullable Path walDir;
     private boolean finished;
 
     private DataDirBuilder(Path dataDir, @Nullable Path walDir) {
         this.dataDir = dataDir.toAbsolutePath().normalize();
-        this.aside = beside(this.dataDir);
+        this.tempDir = tempPath(this.dataDir);
         this.walDir = walDir == null ? null : walDir.toAbsolutePath().normalize();
     }
 
-    private static Path beside(Path path) {
-        return path.resolveSibling(path.getFileName() + ASIDE);
+    private static Path tempPath(Path path) {
+        return path.resolveSibling(path.getFileName() + TEMP_SUFFIX);
     }
 
     /**
@@ -65,19 +65,19 @@ final class DataDirBuilder implements AutoCloseable {
         }
         if (walDir != null && disk.exists(walDir)) throw CommandException.error("wal-dir \"" + walDir + "\" exists");
         var created = new DataDirBuilder(dataDir, walDir);
-        created.removeRests();
+        created.deleteTempFiles();
         disk.createDirectories(created.snapDir());
         return created;
     }
 
     /** The directory for the store. */
     Path snapDir() {
-        return aside.resolve("member").resolve("snap");
+        return tempDir.resolve("member").resolve("snap");
     }
 
     /** Records the members for which the directory is restored. */
     void markRestored(MarkerFile.Members members) {
-        MarkerFile.RESTORED.write(ENVIRONMENT, aside, members);
+        MarkerFile.RESTORED.write(ENVIRONMENT, tempDir, members);
     }
 
     /**
@@ -85,45 +85,49 @@ final class DataDirBuilder implements AutoCloseable {
      *
      * @param hardState its commit index may be lower than the applied index
      */
-    record Log(WalMetadata owner, HardState hardState, List<Entry> entries) {
+    record WalTail(WalMetadata owner, HardState hardState, List<Entry> entries) {
         /** Returns the entries of {@code log} after the applied index. */
-        static Log behind(long appliedIndex, WalRecovery log) {
+        static WalTail after(long appliedIndex, WalRecovery log) {
             long from = appliedIndex - log.snapshot().index();
             if (from < 0 || appliedIndex > log.lastIndex()) {
                 throw CommandException.error("the store ends at entry " + appliedIndex + " and the log goes from entry "
                         + (log.snapshot().index() + 1) + " to " + log.lastIndex() + ": they do not match");
             }
             var rest = log.entries().subList((int) from, log.entries().size());
-            return new Log(log.metadata(), log.hardState(), rest);
+            return new WalTail(log.metadata(), log.hardState(), rest);
         }
     }
 
     /**
      * Writes the WAL, syncs everything, and renames the directory to its final name.
      *
-     * @param mark the last entry that the store has applied
-     * @param history the cluster incarnation; null if the first start determines it, or the directory is for etcd
+     * @param snapshotMetadata the last entry that the store has applied
+     * @param incarnation the cluster incarnation; null if the first start determines it, or the directory is for etcd
      */
-    void finish(SnapshotMetadata mark, Log log, @Nullable Incarnation history) throws IOException {
+    void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation) throws IOException {
         var disk = ENVIRONMENT.disk();
-        var newWal = walDir == null ? aside.resolve("member").resolve("wal") : beside(walDir);
-        var identity = history == null
+        var newWal = walDir == null ? tempDir.resolve("member").resolve("wal") : tempPath(walDir);
+        var identity = incarnation == null
                 ? null
-                : DiskIdentity.of(ENVIRONMENT, newWal).withIncarnation(history, ENVIRONMENT, newWal);
+                : DiskIdentity.of(ENVIRONMENT, newWal).withIncarnation(incarnation, ENVIRONMENT, newWal);
         try (var wal = Wal.create(ENVIRONMENT, newWal, log.owner(), WalOptions.DEFAULTS)) {
             var before = log.hardState();
-            long term = Math.max(before.currentTerm(), mark.term());
-            wal.append(new WalBatch(List.of(), new HardState(term, before.votedFor(), mark.index()), mark, true));
-            long commit = Math.max(before.commitIndex(), mark.index());
+            long term = Math.max(before.currentTerm(), snapshotMetadata.term());
+            wal.append(new WalBatch(
+                    List.of(),
+                    new HardState(term, before.votedFor(), snapshotMetadata.index()),
+                    snapshotMetadata,
+                    true));
+            long commit = Math.max(before.commitIndex(), snapshotMetadata.index());
             if (!log.entries().isEmpty()) {
                 wal.append(new WalBatch(log.entries(), new HardState(term, before.votedFor(), commit), null, true));
             }
         }
         if (identity != null) identity.withLog(log.owner().clusterId(), ENVIRONMENT, newWal);
         disk.syncDirectory(snapDir());
-        disk.syncDirectory(aside.resolve("member"));
-        disk.syncDirectory(aside);
-        disk.rename(aside, dataDir);
+        disk.syncDirectory(tempDir.resolve("member"));
+        disk.syncDirectory(tempDir);
+        disk.rename(tempDir, dataDir);
         disk.syncDirectory(dataDir.resolveSibling("."));
         // If the process is killed between the two renames, no member starts with only a store or only a WAL.
         if (walDir != null) {
@@ -133,13 +137,13 @@ final class DataDirBuilder implements AutoCloseable {
         finished = true;
     }
 
-    private void removeRests() throws IOException {
-        ENVIRONMENT.disk().delete(aside);
-        if (walDir != null) ENVIRONMENT.disk().delete(beside(walDir));
+    private void deleteTempFiles() throws IOException {
+        ENVIRONMENT.disk().delete(tempDir);
+        if (walDir != null) ENVIRONMENT.disk().delete(tempPath(walDir));
     }
 
     @Override
     public void close() throws IOException {
-        if (!finished) removeRests();
+        if (!finished) deleteTempFiles();
     }
 }

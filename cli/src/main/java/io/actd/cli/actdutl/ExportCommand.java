@@ -33,7 +33,10 @@ final class ExportCommand implements Runnable {
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "actd's WAL directory, if outside its data directory")
+    @Option(
+            names = "--wal-dir",
+            paramLabel = "DIR",
+            description = "actd's WAL directory, if outside its data directory")
     @Nullable
     Path walDir;
 
@@ -42,7 +45,7 @@ final class ExportCommand implements Runnable {
         var actd = Objects.requireNonNull(from);
         var target = dataDir == null ? actd.resolveSibling(actd.getFileName() + ".etcd") : dataDir;
         try {
-            long index = new Exporter(actd, walDir).into(target);
+            long index = new Exporter(actd, walDir).writeTo(target);
             var err = Objects.requireNonNull(spec).commandLine().getErr();
             err.println("exported " + actd + " to " + target + ", applied up to entry " + index);
             err.flush();

@@ -22,23 +22,23 @@ import org.jspecify.annotations.Nullable;
  */
 record Exporter(Path dataDir, @Nullable Path walDir) {
     /** Returns the index of the last entry in the store. */
-    long into(Path target) throws IOException {
+    long writeTo(Path target) throws IOException {
         var member = new StoppedMember(dataDir, walDir);
         try (var created = DataDirBuilder.begin(target, null)) {
-            var log = member.log();
-            try (var engine = member.open(log)) {
-                var mark = mark(engine);
-                var rest = DataDirBuilder.Log.behind(mark.index(), log);
+            var log = member.readWal();
+            try (var backend = member.open(log)) {
+                var snapshotMetadata = snapshotMetadata(backend);
+                var rest = DataDirBuilder.WalTail.after(snapshotMetadata.index(), log);
                 for (var entry : rest.entries()) requireKnownToEtcd(entry);
-                write(engine, created.snapDir().resolve("db"));
-                created.finish(mark, rest, null);
-                return mark.index();
+                write(backend, created.snapDir().resolve("db"));
+                created.finish(snapshotMetadata, rest, null);
+                return snapshotMetadata.index();
             }
         }
     }
 
-    private static SnapshotMetadata mark(Backend engine) {
-        try (var view = engine.view()) {
+    private static SnapshotMetadata snapshotMetadata(Backend backend) {
+        try (var view = backend.view()) {
             return ConsistentIndexReader.of(view);
         }
     }
@@ -52,8 +52,8 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
         }
     }
 
-    private static void write(Backend engine, Path file) throws IOException {
-        try (var image = BoltSnapshot.of(engine);
+    private static void write(Backend backend, Path file) throws IOException {
+        try (var image = BoltSnapshot.of(backend);
                 var progress = new ProgressBar("exporting", image.sizeBytes());
                 var out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
             // Omits the trailing checksum, which only snapshots have.

@@ -56,7 +56,8 @@ final class HashKvCommand implements Runnable {
                             "meta",
                             (key, value) -> compacted[0] =
                                     Math.max(compacted[0], RevisionRecords.compactedRevision(key, value)));
-            var result = RevisionRecords.hashKv(rows -> store.file().read("key", rows::accept), compacted[0], revision);
+            var result = RevisionRecords.hashKv(
+                    records -> store.file().read("key", records::accept), compacted[0], revision);
             if (result.error() != null) {
                 throw CommandException.error(result.error().text().replace("etcdserver: ", ""));
             }
@@ -68,7 +69,7 @@ final class HashKvCommand implements Runnable {
         var hash = Integer.toUnsignedString(result.hash());
         long at = result.hashRevision();
         long compacted = result.compactRevision();
-        return Actdutl.formatted(
+        return Actdutl.selectFormat(
                 format,
                 hash + ", " + at + ", " + compacted,
                 "{\"hash\":" + hash + ",\"hashRevision\":" + at + ",\"compactRevision\":" + compacted + "}",

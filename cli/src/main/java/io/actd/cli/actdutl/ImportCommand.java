@@ -39,7 +39,10 @@ final class ImportCommand implements Runnable {
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "etcd's WAL directory, if outside its data directory")
+    @Option(
+            names = "--wal-dir",
+            paramLabel = "DIR",
+            description = "etcd's WAL directory, if outside its data directory")
     @Nullable
     Path walDir;
 
@@ -48,7 +51,7 @@ final class ImportCommand implements Runnable {
         var etcd = Objects.requireNonNull(from);
         var target = dataDir == null ? etcd.resolveSibling(etcd.getFileName() + ".actd") : dataDir;
         try {
-            long index = new Importer(etcd, walDir).into(target);
+            long index = new Importer(etcd, walDir).writeTo(target);
             var err = Objects.requireNonNull(spec).commandLine().getErr();
             err.println("imported " + etcd + " to " + target + ", applied up to entry " + index);
             err.flush();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Importer(Path dataDir, @Nullable Path walDir) {
     /** Returns the index of the last entry in the store. */
-    long into(Path target) throws IOException {
+    long writeTo(Path target) throws IOException {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
         if (!Files.isDirectory(wal))
             throw CommandException.error(wal + " does not exist: " + dataDir + " is not an etcd data directory");
@@ -30,27 +30,27 @@ record Importer(Path dataDir, @Nullable Path walDir) {
             throw CommandException.error(dataDir + " is a data directory of actd: expected one of etcd");
         }
         try (var created = DataDirBuilder.begin(target, null)) {
-            SnapshotMetadata mark;
-            try (var etcd = StoreFile.open(store(log(wal)));
+            SnapshotMetadata snapshotMetadata;
+            try (var etcd = StoreFile.open(store(readWal(wal)));
                     var store = new StoreBuilder(created.snapDir())) {
                 etcd.read("importing", store::put);
-                mark = store.finish();
-                if (!etcd.file().isUnchanged()) throw written();
+                snapshotMetadata = store.finish();
+                if (!etcd.file().isUnchanged()) throw modifiedDuringImport();
             }
             // If etcd is running, its WAL may have grown since the first read, which is harmless.
-            var log = log(wal);
-            if (log.snapshot().index() > mark.index()) throw written();
-            created.finish(mark, DataDirBuilder.Log.behind(mark.index(), log), null);
-            return mark.index();
+            var log = readWal(wal);
+            if (log.snapshot().index() > snapshotMetadata.index()) throw modifiedDuringImport();
+            created.finish(snapshotMetadata, DataDirBuilder.WalTail.after(snapshotMetadata.index(), log), null);
+            return snapshotMetadata.index();
         }
     }
 
-    private CommandException written() {
+    private CommandException modifiedDuringImport() {
         return CommandException.error(
                 dataDir + " was modified during the import: stop etcd or its clients, and try again");
     }
 
-    private static WalRecovery log(Path directory) {
+    private static WalRecovery readWal(Path directory) {
         try {
             return Wal.read(DataDirBuilder.ENVIRONMENT.disk(), directory);
         } catch (CorruptWalException | WalWriteException e) {

@@ -28,7 +28,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
     static final long TERM = 1;
 
     static InitialMembers of(String name, String initialCluster, String token, String advertised) {
-        var urls = parsed(initialCluster);
+        var urls = parse(initialCluster);
         var own = urls.get(name);
         if (own == null) {
             throw CommandException.error(
@@ -41,17 +41,17 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
                     throw CommandException.error("initial cluster " + initialCluster + " has duplicate url");
             }
         }
-        var told =
+        var advertisedUrls =
                 List.of(advertised.split(",")).stream().map(InitialMembers::url).toList();
-        if (!new HashSet<>(told).equals(new HashSet<>(own))) {
+        if (!new HashSet<>(advertisedUrls).equals(new HashSet<>(own))) {
             throw CommandException.error("--initial-cluster has " + name + "=" + String.join("," + name + "=", own)
-                    + " but missing from --initial-advertise-peer-urls=" + String.join(",", told));
+                    + " but missing from --initial-advertise-peer-urls=" + String.join(",", advertisedUrls));
         }
         var members = new ArrayList<Member>();
-        urls.forEach((who, its) -> members.add(Member.newBuilder()
-                .setID(MemberIds.initial(its, token))
-                .setName(who)
-                .addAllPeerURLs(its)
+        urls.forEach((memberName, peerUrls) -> members.add(Member.newBuilder()
+                .setID(MemberIds.initial(peerUrls, token))
+                .setName(memberName)
+                .addAllPeerURLs(peerUrls)
                 .build()));
         members.sort((a, b) -> Long.compareUnsigned(a.getID(), b.getID()));
         return new InitialMembers(
@@ -61,15 +61,15 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
     }
 
     /** Parses {@code name=url,name=url}; a name is repeated for each of its URLs. */
-    private static Map<String, List<String>> parsed(String initialCluster) {
+    private static Map<String, List<String>> parse(String initialCluster) {
         var urls = new TreeMap<String, List<String>>();
-        for (var pair : initialCluster.split(",")) {
-            int at = pair.indexOf('=');
-            if (at < 0) throw CommandException.error("--initial-cluster: \"" + pair + "\" is not NAME=URL");
-            urls.computeIfAbsent(pair.substring(0, at).strip(), name -> new ArrayList<>())
-                    .add(url(pair.substring(at + 1)));
+        for (var entry : initialCluster.split(",")) {
+            int at = entry.indexOf('=');
+            if (at < 0) throw CommandException.error("--initial-cluster: \"" + entry + "\" is not NAME=URL");
+            urls.computeIfAbsent(entry.substring(0, at).strip(), name -> new ArrayList<>())
+                    .add(url(entry.substring(at + 1)));
         }
-        urls.values().forEach(its -> its.sort(null));
+        urls.values().forEach(peerUrls -> peerUrls.sort(null));
         return urls;
     }
 

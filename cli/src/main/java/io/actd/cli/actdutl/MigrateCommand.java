@@ -31,7 +31,7 @@ final class MigrateCommand implements Runnable {
 
     @Override
     public void run() {
-        new StoppedMember(Objects.requireNonNull(dataDir), null).log();
+        new StoppedMember(Objects.requireNonNull(dataDir), null).readWal();
         if (!target.matches("[0-9]+\\.[0-9]+")) {
             throw CommandException.error("wrong target version format, expected \"X.Y\", got \"" + target + "\"");
         }

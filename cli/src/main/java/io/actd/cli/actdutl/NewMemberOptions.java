@@ -12,7 +12,10 @@ final class NewMemberOptions {
     @Nullable
     Path dataDir;
 
-    @Option(names = "--wal-dir", paramLabel = "DIR", description = "the WAL directory to create, if outside the data directory")
+    @Option(
+            names = "--wal-dir",
+            paramLabel = "DIR",
+            description = "the WAL directory to create, if outside the data directory")
     @Nullable
     Path walDir;
 
@@ -42,18 +45,20 @@ final class NewMemberOptions {
 
     @Option(
             names = "--mark-compacted",
-            description = "marks the bumped revision as compacted, which cancels old watches; required with --bump-revision")
+            description =
+                    "marks the bumped revision as compacted, which cancels old watches; required with --bump-revision")
     boolean markCompacted;
 
     /** Creates the member's data directory, and returns a message for the user. */
-    String restore(Path snapshot, boolean check, Restorer.Later later) throws IOException {
+    String restore(Path snapshot, boolean check, Restorer.ChangeSource laterChanges) throws IOException {
         if (bumpRevision < 0) throw CommandException.error("--bump-revision must not be negative");
         if (markCompacted != bumpRevision > 0) {
             throw CommandException.badArguments("--mark-compacted required if --revision-bump > 0");
         }
-        var founders = InitialMembers.of(name, initialCluster, token, peerUrls);
+        var initialMembers = InitialMembers.of(name, initialCluster, token, peerUrls);
         var target = dataDir == null ? Path.of(name + ".etcd") : dataDir;
-        long revision = new Restorer(snapshot, check, bumpRevision, founders, later).into(target, walDir);
+        long revision =
+                new Restorer(snapshot, check, bumpRevision, initialMembers, laterChanges).writeTo(target, walDir);
         return "restored " + snapshot + " to " + target + ", revision " + revision + "; start it with --name " + name
                 + " --data-dir " + target + (walDir == null ? "" : " --wal-dir " + walDir);
     }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             OfflineBackupCommands.Restore.class,
             OfflineBackupCommands.Verify.class,
-            OfflineBackupCommands.Show.class
+            OfflineBackupCommands.ListCommand.class
         })
 public final class OfflineBackupCommands implements Runnable {
     @Spec
@@ -47,7 +47,7 @@ public final class OfflineBackupCommands implements Runnable {
     }
 
     /** The base class of commands that take a backup directory. */
-    abstract static class OnBackup implements Runnable {
+    abstract static class BackupCommand implements Runnable {
         @Spec
         @Nullable
         CommandSpec spec;
@@ -71,7 +71,7 @@ public final class OfflineBackupCommands implements Runnable {
             print(Objects.requireNonNull(spec).commandLine().getOut(), text);
         }
 
-        final void complain(String text) {
+        final void printError(String text) {
             print(Objects.requireNonNull(spec).commandLine().getErr(), text + "\n");
         }
 
@@ -95,7 +95,7 @@ public final class OfflineBackupCommands implements Runnable {
                 "  actdutl backup restore /backup --data-dir m1.etcd               # the latest saved revision",
                 "  actdutl backup restore /backup --data-dir m1.etcd --at 10:42"
             })
-    public static final class Restore extends OnBackup {
+    public static final class Restore extends BackupCommand {
         @Option(names = "--at", paramLabel = "POINT", description = PointInTime.FORMS)
         @Nullable
         String at;
@@ -106,7 +106,7 @@ public final class OfflineBackupCommands implements Runnable {
         @Override
         void run(BackupDirectory backup) throws IOException {
             var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse(at));
-            complain(member.restore(target.snapshot().path(), true, new ChangeReplayer(target)));
+            printError(member.restore(target.snapshot().path(), true, new ChangeReplayer(target)));
         }
     }
 
@@ -118,16 +118,16 @@ public final class OfflineBackupCommands implements Runnable {
                 "",
                 "The backup may keep running."
             })
-    public static final class Verify extends OnBackup {
+    public static final class Verify extends BackupCommand {
         @Override
         void run(BackupDirectory backup) throws IOException {
-            print(new BackupVerifier(this::complain).check(backup) + "\n");
+            print(new BackupVerifier(this::printError).check(backup) + "\n");
         }
     }
 
     /** {@code backup list}: prints the restorable ranges, oldest first. */
     @Command(name = "list", description = "Lists the points in time that can be restored.")
-    public static final class Show extends OnBackup {
+    public static final class ListCommand extends BackupCommand {
         /**
          * A restorable range: every revision from the first to the last, or a single snapshot.
          *
@@ -159,7 +159,7 @@ public final class OfflineBackupCommands implements Runnable {
             String format = root.findOption("--write-out").getValue();
             var table = new Table("from", "to", "first revision", "last revision", "size", "what");
             spans.forEach(span -> table.row(span.cells().toArray(String[]::new)));
-            print(Actdutl.formatted(
+            print(Actdutl.selectFormat(
                     format,
                     spans.stream().map(span -> String.join(", ", span.cells())).collect(Collectors.joining("\n")),
                     spans.stream().map(Span::json).collect(Collectors.joining(",", "[", "]")),
@@ -170,7 +170,7 @@ public final class OfflineBackupCommands implements Runnable {
         private static void add(BackupSeries series, List<Span> spans) throws IOException {
             for (var snapshot : series.snapshots()) {
                 long revision = snapshot.revision();
-                if (series.goesOnFrom(snapshot)) {
+                if (series.hasChangesSince(snapshot)) {
                     spans.add(following(series, snapshot.time(), revision));
                     return;
                 }
@@ -188,7 +188,7 @@ public final class OfflineBackupCommands implements Runnable {
             try (var last = Objects.requireNonNull(series.readLast())) {
                 var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, last.millis()));
                 return new Span(
-                        from, to, revision, Math.max(revision, last.revisions().whole()), bytes);
+                        from, to, revision, Math.max(revision, last.revisions().lastComplete()), bytes);
             }
         }
     }

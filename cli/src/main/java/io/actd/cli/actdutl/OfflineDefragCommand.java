@@ -42,12 +42,12 @@ final class OfflineDefragCommand implements Runnable {
     @Override
     public void run() {
         var member = new StoppedMember(Objects.requireNonNull(dataDir), walDir);
-        try (var engine = member.open(member.log())) {
-            long before = engine.sizeBytes();
-            for (var bucket : Bucket.values()) engine.reclaim(bucket, FIRST, LAST);
+        try (var backend = member.open(member.readWal())) {
+            long before = backend.sizeBytes();
+            for (var bucket : Bucket.values()) backend.reclaim(bucket, FIRST, LAST);
             var err = Objects.requireNonNull(spec).commandLine().getErr();
             err.println("defragmented " + dataDir + ": " + ByteSizes.text(before) + " before, now "
-                    + ByteSizes.text(engine.sizeBytes()));
+                    + ByteSizes.text(backend.sizeBytes()));
             err.flush();
         }
     }

@@ -108,7 +108,7 @@ final class OfflineSnapshotCommands implements Runnable {
             var file = onlyFile("snapshot restore", files);
             try {
                 var err = Objects.requireNonNull(spec).commandLine().getErr();
-                err.println(member.restore(file, !skipHashCheck, Restorer.Later.NOTHING));
+                err.println(member.restore(file, !skipHashCheck, Restorer.ChangeSource.NONE));
                 err.flush();
             } catch (IOException e) {
                 throw CommandException.error(io.actd.cli.common.CommandRunner.reason(e));

@@ -25,29 +25,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param check whether the snapshot must have a correct checksum
  * @param bumpRevision the number to add to the revision
- * @param later adds the changes after the snapshot
+ * @param laterChanges adds the changes after the snapshot
  */
-record Restorer(Path file, boolean check, long bumpRevision, InitialMembers founders, Later later) {
+record Restorer(Path file, boolean check, long bumpRevision, InitialMembers initialMembers, ChangeSource laterChanges) {
     /** Adds changes to a store that was filled from a snapshot. */
     @FunctionalInterface
-    interface Later {
-        Later NOTHING = (store, revision) -> revision;
+    interface ChangeSource {
+        ChangeSource NONE = (store, revision) -> revision;
 
         /** Returns the new revision. */
         long addTo(StoreBuilder store, long revision) throws IOException;
     }
 
-    private static final Set<Bucket> OF_OLD_CLUSTER = Set.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED);
-    private static final Set<String> OF_OLD_LOG = Set.of("consistent_index", "term", "confState");
+    private static final Set<Bucket> MEMBERSHIP_BUCKETS = Set.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED);
+    private static final Set<String> RAFT_META_KEYS = Set.of("consistent_index", "term", "confState");
 
     /** Returns the revision of the new store. */
-    long into(Path dataDir, @Nullable Path walDir) throws IOException {
+    long writeTo(Path dataDir, @Nullable Path walDir) throws IOException {
         try (var target = DataDirBuilder.begin(dataDir, walDir);
                 var checker = Executors.newSingleThreadExecutor()) {
             // Both are slow, so the checksum is computed while the records are copied.
-            var checked = checker.submit(() -> StoreFile.checked(file, check));
+            var checked = checker.submit(() -> StoreFile.verifyChecksum(file, check));
             try {
-                return into(target, checked);
+                return writeTo(target, checked);
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 // A checksum mismatch is the more likely cause, so throw that instead if there is one.
                 result(checked);
@@ -56,7 +56,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
         }
     }
 
-    private long into(DataDirBuilder target, Future<byte[]> checked) throws IOException {
+    private long writeTo(DataDirBuilder target, Future<byte[]> checked) throws IOException {
         var revision = new long[] {1};
         try (var snapshot = StoreFile.open(file);
                 var store = new StoreBuilder(target.snapDir())) {
@@ -64,18 +64,19 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
                 revision[0] = Math.max(revision[0], revision(bucket, key, value));
                 if (!isOld(bucket, key)) store.put(bucket, key, value);
             });
-            revision[0] = later.addTo(store, revision[0]);
+            revision[0] = laterChanges.addTo(store, revision[0]);
             if (bumpRevision > 0) {
                 revision[0] += bumpRevision;
                 RevisionRecords.bumpRevision(revision[0], store::put);
             }
-            addFounders(store);
-            var mark = store.finish();
-            var owner = new WalMetadata(founders.self(), founders.clusterId());
-            var log = new DataDirBuilder.Log(owner, new HardState(InitialMembers.TERM, 0, mark.index()), List.of());
+            addInitialMembers(store);
+            var snapshotMetadata = store.finish();
+            var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
+            var log = new DataDirBuilder.WalTail(
+                    owner, new HardState(InitialMembers.TERM, 0, snapshotMetadata.index()), List.of());
             store.close();
-            target.markRestored(founders.marker());
-            target.finish(mark, log, history(result(checked), revision[0]));
+            target.markRestored(initialMembers.marker());
+            target.finish(snapshotMetadata, log, incarnation(result(checked), revision[0]));
         }
         return revision[0];
     }
@@ -99,15 +100,15 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
     }
 
     private static boolean isOld(Bucket bucket, byte[] key) {
-        return OF_OLD_CLUSTER.contains(bucket)
-                || (bucket == Bucket.META && OF_OLD_LOG.contains(new String(key, StandardCharsets.US_ASCII)));
+        return MEMBERSHIP_BUCKETS.contains(bucket)
+                || (bucket == Bucket.META && RAFT_META_KEYS.contains(new String(key, StandardCharsets.US_ASCII)));
     }
 
-    private void addFounders(StoreBuilder store) {
-        var founded = founders.store();
+    private void addInitialMembers(StoreBuilder store) {
+        var bootstrapped = initialMembers.store();
         for (var bucket : List.of(Bucket.MEMBERS, Bucket.META)) {
-            try (var rows = founded.scan(bucket, new byte[0], null)) {
-                while (rows.next()) store.put(bucket, rows.key(), rows.value());
+            try (var records = bootstrapped.scan(bucket, new byte[0], null)) {
+                while (records.next()) store.put(bucket, records.key(), records.value());
             }
         }
     }
@@ -116,10 +117,10 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
      * Derives a distinct incarnation for each snapshot and revision: members of different incarnations reject each
      * other's messages.
      */
-    private Incarnation history(byte[] sha256, long revision) {
+    private Incarnation incarnation(byte[] sha256, long revision) {
         long snapshot = ByteBuffer.wrap(sha256).getLong();
         return new Incarnation(
-                MemberIds.cluster(List.of(founders.clusterId(), snapshot, revision)),
+                MemberIds.cluster(List.of(initialMembers.clusterId(), snapshot, revision)),
                 System.currentTimeMillis(),
                 Map.of());
     }

@@ -41,7 +41,7 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
     String text(String format) {
         var hex = Long.toHexString(hash);
         var size = ByteSizes.text(sizeBytes);
-        return Actdutl.formatted(
+        return Actdutl.selectFormat(
                 format,
                 String.join(", ", hex, "" + revision, "" + keys, size, version),
                 "{\"hash\":" + hash + ",\"revision\":" + revision + ",\"totalKey\":" + keys + ",\"totalSize\":"

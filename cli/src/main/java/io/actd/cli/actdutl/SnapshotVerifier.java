@@ -13,7 +13,7 @@ public final class SnapshotVerifier {
      * @throws IOException or {@link io.actd.cli.common.CommandException} if the snapshot is corrupt
      */
     public static long revision(Path snapshot) throws IOException {
-        StoreFile.checked(snapshot, true);
+        StoreFile.verifyChecksum(snapshot, true);
         var revision = new long[] {1};
         try (var store = StoreFile.open(snapshot)) {
             store.read(

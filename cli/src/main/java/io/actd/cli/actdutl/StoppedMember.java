@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param walDir null if it is within the data directory
  */
 record StoppedMember(Path dataDir, @Nullable Path walDir) {
-    WalRecovery log() {
+    WalRecovery readWal() {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
         if (!Files.isDirectory(wal)) {
             throw CommandException.error(wal + " does not exist: " + dataDir + " is not an actd data directory");

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 final class StoreBuilder implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
-    private final Backend engine;
+    private final Backend backend;
     private final WriteBatch completion = new WriteBatch();
     private WriteBatch batch = new WriteBatch();
     private long batchBytes;
@@ -25,7 +25,7 @@ final class StoreBuilder implements AutoCloseable {
     StoreBuilder(Path snapDir) throws IOException {
         var directory = snapDir.resolve("db");
         DataDirBuilder.ENVIRONMENT.disk().createDirectories(directory);
-        this.engine = BackendFactory.BULK_LOAD.open(directory, DataDirBuilder.ENVIRONMENT);
+        this.backend = BackendFactory.BULK_LOAD.open(directory, DataDirBuilder.ENVIRONMENT);
     }
 
     void put(Bucket bucket, byte[] key, byte[] value) {
@@ -35,20 +35,20 @@ final class StoreBuilder implements AutoCloseable {
         }
         batch.put(bucket, key, value);
         batchBytes += key.length + value.length;
-        if (batchBytes >= BATCH_BYTES) written();
+        if (batchBytes >= BATCH_BYTES) flush();
     }
 
     /** Writes the pending batch, and returns the backend for direct access. */
-    Backend written() {
-        if (!batch.isEmpty()) engine.write(batch, false);
+    Backend flush() {
+        if (!batch.isEmpty()) backend.write(batch, false);
         batch = new WriteBatch();
         batchBytes = 0;
-        return engine;
+        return backend;
     }
 
     /** Makes the store durable, and returns the last entry that it has applied. */
     SnapshotMetadata finish() {
-        var store = written();
+        var store = flush();
         store.write(completion, true);
         try (var view = store.view()) {
             return ConsistentIndexReader.of(view);
@@ -57,6 +57,6 @@ final class StoreBuilder implements AutoCloseable {
 
     @Override
     public void close() {
-        engine.close();
+        backend.close();
     }
 }

@@ -23,8 +23,8 @@ record StoreFile(BoltFile file) implements Closeable {
 
     /** Receives records in file order. */
     @FunctionalInterface
-    interface Rows {
-        void row(Bucket bucket, byte[] key, byte[] value) throws IOException;
+    interface RecordConsumer {
+        void accept(Bucket bucket, byte[] key, byte[] value) throws IOException;
     }
 
     static StoreFile open(Path path) throws IOException {
@@ -34,15 +34,15 @@ record StoreFile(BoltFile file) implements Closeable {
         for (var bucket : file.buckets()) hasMeta |= bucket.equals("meta");
         if (!hasMeta) {
             file.close();
-            throw CommandException.error(
-                    path + " is a bbolt file, but not an etcd store: it has no bucket \"meta\"");
+            throw CommandException.error(path + " is a bbolt file, but not an etcd store: it has no bucket \"meta\"");
         }
         return new StoreFile(file);
     }
 
     private static void requireFile(Path path) {
         if (Files.isDirectory(path)) {
-            throw CommandException.error(path + " is a directory: specify a snapshot, or the file member/snap/db of etcd");
+            throw CommandException.error(
+                    path + " is a directory: specify a snapshot, or the file member/snap/db of etcd");
         }
     }
 
@@ -51,15 +51,15 @@ record StoreFile(BoltFile file) implements Closeable {
      *
      * @param check false to accept a file with a wrong checksum or none
      */
-    static byte[] checked(Path path, boolean check) throws IOException {
+    static byte[] verifyChecksum(Path path, boolean check) throws IOException {
         requireFile(path);
         try (var file = FileChannel.open(path)) {
-            boolean signed = file.size() % SECTOR_BYTES == SHA256_BYTES;
-            if (!signed && check) {
+            boolean hasChecksum = file.size() % SECTOR_BYTES == SHA256_BYTES;
+            if (!hasChecksum && check) {
                 throw CommandException.error("snapshot missing hash but --skip-hash-check=false: " + path
                         + " is truncated, or was copied from a data directory");
             }
-            long end = signed ? file.size() - SHA256_BYTES : file.size();
+            long end = hasChecksum ? file.size() - SHA256_BYTES : file.size();
             var digest = MessageDigest.getInstance("SHA-256");
             var buffer = ByteBuffer.allocate(READ_BYTES);
             for (long at = 0; at < end; ) {
@@ -91,11 +91,11 @@ record StoreFile(BoltFile file) implements Closeable {
     }
 
     /** Reads all records of etcd's buckets, in order. */
-    void read(String progressLabel, Rows rows) throws IOException {
+    void read(String progressLabel, RecordConsumer records) throws IOException {
         try (var progress = new ProgressBar(progressLabel, file.sizeBytes())) {
             for (var bucket : Bucket.values()) {
                 file.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
-                    rows.row(bucket, key, value);
+                    records.accept(bucket, key, value);
                     progress.add(key.length + value.length);
                 });
             }

@@ -49,7 +49,7 @@ public record BackupDirectory(Path path) {
         return all;
     }
 
-    private static BackupSeries read(Path directory, Instant begun) throws IOException {
+    private static BackupSeries read(Path directory, Instant startTime) throws IOException {
         var snapshots = new ArrayList<SavedSnapshot>();
         var changes = new ArrayList<ChangeFile>();
         for (var file : list(directory)) {
@@ -57,13 +57,13 @@ public record BackupDirectory(Path path) {
             if (!name.matches()) continue;
             var time = TIME.parse(name.group(1), Instant::from);
             long revision = Long.parseLong(name.group(2));
-            boolean whole = name.group(4) == null;
-            if (name.group(3).equals("changes")) changes.add(new ChangeFile(file, time, revision, whole));
-            else if (whole) snapshots.add(new SavedSnapshot(file, time, revision));
+            boolean finished = name.group(4) == null;
+            if (name.group(3).equals("changes")) changes.add(new ChangeFile(file, time, revision, finished));
+            else if (finished) snapshots.add(new SavedSnapshot(file, time, revision));
         }
         snapshots.sort(Comparator.comparing(SavedSnapshot::time).thenComparing(SavedSnapshot::revision));
         changes.sort(Comparator.comparing(ChangeFile::time).thenComparing(ChangeFile::firstRevision));
-        return new BackupSeries(directory, begun, snapshots, changes);
+        return new BackupSeries(directory, startTime, snapshots, changes);
     }
 
     /** Lists a directory sorted by name, which for series is chronological. */
@@ -75,16 +75,17 @@ public record BackupDirectory(Path path) {
     }
 
     /** Creates the directory of a new, empty series. */
-    public BackupSeries begin(Instant now) throws IOException {
-        var begun = now.truncatedTo(ChronoUnit.SECONDS);
-        while (Files.exists(path.resolve(TIME.format(begun)))) begun = begun.plusSeconds(1);
-        var directory = Files.createDirectory(path.resolve(TIME.format(begun)));
+    public BackupSeries createSeries(Instant now) throws IOException {
+        var startTime = now.truncatedTo(ChronoUnit.SECONDS);
+        while (Files.exists(path.resolve(TIME.format(startTime)))) startTime = startTime.plusSeconds(1);
+        var directory = Files.createDirectory(path.resolve(TIME.format(startTime)));
         sync(path);
-        return new BackupSeries(directory, begun, List.of(), List.of());
+        return new BackupSeries(directory, startTime, List.of(), List.of());
     }
 
     /** Creates a change file in the series. The caller must close the writer. */
-    public static ChangeWriter changes(BackupSeries series, Instant now, long firstRevision) throws IOException {
+    public static ChangeWriter createChangeFile(BackupSeries series, Instant now, long firstRevision)
+            throws IOException {
         var time = now.truncatedTo(ChronoUnit.SECONDS);
         var same = "-r" + firstRevision + ".changes";
         // If the server failed immediately, a file without changes already has this name.
@@ -94,23 +95,23 @@ public record BackupDirectory(Path path) {
     }
 
     /** Returns the temporary path for a snapshot in progress. */
-    public Path newSnapshot() {
+    public Path tempSnapshot() {
         return path.resolve("snapshot" + ChangeFile.PART);
     }
 
-    /** Renames the complete and durable {@link #newSnapshot} into the series. */
-    public void adopt(BackupSeries series, Instant time, long revision) throws IOException {
+    /** Renames the complete and durable {@link #tempSnapshot} into the series. */
+    public void addSnapshot(BackupSeries series, Instant time, long revision) throws IOException {
         var name = TIME.format(time) + "-r" + revision + ".db";
-        Files.move(newSnapshot(), series.directory().resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(tempSnapshot(), series.directory().resolve(name), StandardCopyOption.ATOMIC_MOVE);
         sync(series.directory());
     }
 
     /** Recovers after a killed process: deletes its partial snapshot and finishes its change files. */
-    public void finishLeft() throws IOException {
-        Files.deleteIfExists(newSnapshot());
+    public void recoverUnfinished() throws IOException {
+        Files.deleteIfExists(tempSnapshot());
         for (var one : series()) {
             for (var file : one.changes()) {
-                if (!file.isFinished()) ChangeWriter.finishLeft(file);
+                if (!file.isFinished()) ChangeWriter.recoverUnfinished(file);
             }
         }
     }

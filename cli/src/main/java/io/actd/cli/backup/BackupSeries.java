@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A gapless run of change files, with the snapshots taken during it.
  *
- * @param begun the start time, in whole seconds
+ * @param startTime the start time, in whole seconds
  * @param snapshots oldest first; those before the first change file can only be restored individually
  * @param changes oldest first
  */
-public record BackupSeries(Path directory, Instant begun, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
+public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
     /** Returns the last snapshot at or before this revision, or null. */
-    public @Nullable SavedSnapshot snapshotBefore(long revision) {
+    public @Nullable SavedSnapshot snapshotAtOrBefore(long revision) {
         return snapshots.stream()
                 .filter(snapshot -> snapshot.revision() <= revision)
                 .reduce((a, b) -> b)
@@ -23,12 +23,12 @@ public record BackupSeries(Path directory, Instant begun, List<SavedSnapshot> sn
     }
 
     /** Whether the series has every change since that snapshot. */
-    public boolean goesOnFrom(SavedSnapshot snapshot) {
+    public boolean hasChangesSince(SavedSnapshot snapshot) {
         return !changes.isEmpty() && changes.getFirst().firstRevision() <= snapshot.revision() + 1;
     }
 
     /** Opens a reader for the changes after a revision; it may also return earlier ones. The reader fails at a gap. */
-    public SeriesReader changesBehind(long revision) {
+    public SeriesReader changesAfter(long revision) {
         int from = 0;
         while (from + 1 < changes.size() && changes.get(from + 1).firstRevision() <= revision + 1) from++;
         return new SeriesReader(changes.subList(from, changes.size()), revision);

@@ -17,7 +17,7 @@ final class ChangeReader implements AutoCloseable {
     private final DataInputStream in;
     private final CRC32C crc = new CRC32C();
     private long readBytes;
-    private boolean ended;
+    private boolean atEnd;
 
     ChangeReader(ChangeFile listed) throws IOException {
         // The recorder may have finished the file, and so renamed it, since it was listed.
@@ -29,7 +29,7 @@ final class ChangeReader implements AutoCloseable {
             crc.update(magic);
             readBytes = magic.length;
         } else {
-            ended = true;
+            atEnd = true;
             if (file.isFinished()) {
                 close();
                 throw new IOException(file.path() + " is not a change file, or has a newer format");
@@ -40,14 +40,14 @@ final class ChangeReader implements AutoCloseable {
     /** The next record; null after the last record. */
     @Nullable
     ChangeRecord next() throws IOException {
-        if (ended) return null;
-        ended = true; // unless a complete record follows
+        if (atEnd) return null;
+        atEnd = true; // unless a complete record follows
         try {
-            var head = in.readNBytes(ChangeRecord.HEAD_BYTES);
-            if (head.length < ChangeRecord.HEAD_BYTES) return end("it is truncated");
+            var head = in.readNBytes(ChangeRecord.HEADER_BYTES);
+            if (head.length < ChangeRecord.HEADER_BYTES) return end("it is truncated");
             var numbers = ByteBuffer.wrap(head);
             int messageBytes = numbers.getInt();
-            long recordBytes = (long) ChangeRecord.HEAD_BYTES + messageBytes + ChangeRecord.CHECKSUM_BYTES;
+            long recordBytes = (long) ChangeRecord.HEADER_BYTES + messageBytes + ChangeRecord.CHECKSUM_BYTES;
             if (messageBytes < 0 || readBytes + recordBytes > fileBytes) return end("it is truncated or corrupt");
             var message = in.readNBytes(messageBytes);
             crc.update(head);
@@ -56,7 +56,7 @@ final class ChangeReader implements AutoCloseable {
             byte type = numbers.get();
             if (type == ChangeRecord.END) return null;
             readBytes += recordBytes;
-            ended = false;
+            atEnd = false;
             return new ChangeRecord(numbers.getLong(), ChangeRecord.parse(type, message));
         } catch (InvalidProtocolBufferException e) {
             throw new IOException(file.path() + ", byte " + readBytes + ": " + e.getMessage(), e);

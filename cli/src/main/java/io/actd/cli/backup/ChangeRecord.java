@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record ChangeRecord(long millis, Message message) {
     static final byte[] MAGIC = "actdchg1".getBytes(StandardCharsets.US_ASCII);
-    static final int HEAD_BYTES = 13;
+    static final int HEADER_BYTES = 13;
     static final int CHECKSUM_BYTES = 4;
     static final byte END = 0;
 
@@ -32,7 +32,8 @@ public record ChangeRecord(long millis, Message message) {
             case 1 -> WatchResponse.parseFrom(message);
             case 2 -> HashKVResponse.parseFrom(message);
             case 3 -> LeaseTimeToLiveResponse.parseFrom(message);
-            default -> throw new InvalidProtocolBufferException("unknown record type " + type + ", from a newer version");
+            default ->
+                throw new InvalidProtocolBufferException("unknown record type " + type + ", from a newer version");
         };
     }
 }

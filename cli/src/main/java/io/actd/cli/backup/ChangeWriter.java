@@ -46,16 +46,16 @@ public final class ChangeWriter implements AutoCloseable {
     }
 
     /** Finishes a file that a killed process left, without its incomplete last record. */
-    static void finishLeft(ChangeFile left) throws IOException {
-        long whole = readAll(left).readBytes();
-        if (whole == 0) {
-            Files.delete(left.path());
+    static void recoverUnfinished(ChangeFile unfinished) throws IOException {
+        long validBytes = readAll(unfinished).readBytes();
+        if (validBytes == 0) {
+            Files.delete(unfinished.path());
             return;
         }
-        try (var channel = FileChannel.open(left.path(), StandardOpenOption.WRITE)) {
-            channel.truncate(whole).position(whole);
-            new ChangeWriter(left, channel, readAll(left).crc(), whole)
-                    .finish(left.time().toEpochMilli());
+        try (var channel = FileChannel.open(unfinished.path(), StandardOpenOption.WRITE)) {
+            channel.truncate(validBytes).position(validBytes);
+            new ChangeWriter(unfinished, channel, readAll(unfinished).crc(), validBytes)
+                    .finish(unfinished.time().toEpochMilli());
         }
     }
 
@@ -73,11 +73,11 @@ public final class ChangeWriter implements AutoCloseable {
 
     private void append(byte type, long millis, @Nullable Message message) throws IOException {
         int messageBytes = message == null ? 0 : message.getSerializedSize();
-        int checked = ChangeRecord.HEAD_BYTES + messageBytes;
+        int checked = ChangeRecord.HEADER_BYTES + messageBytes;
         var record = new byte[checked + ChangeRecord.CHECKSUM_BYTES];
         var buffer = ByteBuffer.wrap(record).putInt(messageBytes).put(type).putLong(millis);
         if (message != null) {
-            message.writeTo(CodedOutputStream.newInstance(record, ChangeRecord.HEAD_BYTES, messageBytes));
+            message.writeTo(CodedOutputStream.newInstance(record, ChangeRecord.HEADER_BYTES, messageBytes));
         }
         crc.update(record, 0, checked);
         buffer.putInt(checked, (int) crc.getValue());

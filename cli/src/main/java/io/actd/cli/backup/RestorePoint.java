@@ -17,13 +17,13 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
     /**
      * Finds the restore point for a revision or time.
      *
-     * @param moment null for the latest saved revision
+     * @param pointInTime null for the latest saved revision
      * @throws CommandException if the backup does not cover it
      */
-    public static RestorePoint of(BackupDirectory backup, @Nullable PointInTime moment) throws IOException {
+    public static RestorePoint of(BackupDirectory backup, @Nullable PointInTime pointInTime) throws IOException {
         var all = backup.series();
         var found =
-                switch (moment) {
+                switch (pointInTime) {
                     case null -> last(all);
                     case PointInTime.Revision wanted -> at(all, wanted.revision());
                     case PointInTime.Time wanted -> {
@@ -33,23 +33,24 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
                 };
         if (found != null) return found;
         throw CommandException.error(
-                moment == null
+                pointInTime == null
                         ? backup.path() + " has no snapshot yet"
-                        : "cannot restore that point in time: \"backup list " + backup.path() + "\" lists the available ones");
+                        : "cannot restore that point in time: \"backup list " + backup.path()
+                                + "\" lists the available ones");
     }
 
     private static @Nullable RestorePoint last(List<BackupSeries> all) throws IOException {
         for (var series : all.reversed()) {
             if (series.snapshots().isEmpty()) continue;
             var snapshot = series.snapshots().getLast();
-            return new RestorePoint(series, snapshot, Math.max(snapshot.revision(), end(series)));
+            return new RestorePoint(series, snapshot, Math.max(snapshot.revision(), lastRevision(series)));
         }
         return null;
     }
 
-    private static long end(BackupSeries series) throws IOException {
+    private static long lastRevision(BackupSeries series) throws IOException {
         try (var reader = series.readLast()) {
-            return reader == null ? 0 : reader.revisions().whole();
+            return reader == null ? 0 : reader.revisions().lastComplete();
         }
     }
 
@@ -63,15 +64,16 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
     }
 
     private static @Nullable RestorePoint within(BackupSeries series, long revision) throws IOException {
-        var snapshot = series.snapshotBefore(revision);
+        var snapshot = series.snapshotAtOrBefore(revision);
         if (snapshot == null) return null;
-        boolean there = snapshot.revision() == revision || (series.goesOnFrom(snapshot) && revision <= end(series));
-        return there ? new RestorePoint(series, snapshot, revision) : null;
+        boolean restorable = snapshot.revision() == revision
+                || (series.hasChangesSince(snapshot) && revision <= lastRevision(series));
+        return restorable ? new RestorePoint(series, snapshot, revision) : null;
     }
 
     private static BackupSeries seriesAt(BackupDirectory backup, List<BackupSeries> all, Instant time) {
         return all.stream()
-                .filter(series -> !series.begun().isAfter(time))
+                .filter(series -> !series.startTime().isAfter(time))
                 .reduce((a, b) -> b)
                 .orElseThrow(() -> CommandException.error(backup.path() + " begins after " + PointInTime.text(time)));
     }
@@ -94,7 +96,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
         try (var reader = new SeriesReader(files.getLast())) {
             while (reader.next((event, sub) -> {})) {
                 if (reader.millis() > time.toEpochMilli()) return revision;
-                revision = reader.revisions().whole();
+                revision = reader.revisions().lastComplete();
                 lastMillis = reader.millis();
             }
         }

@@ -40,13 +40,13 @@ public record RetentionPolicy(int hours, int days, int weeks) {
     }
 
     /** The files that may be deleted. The last snapshot and the changes since then are always kept. */
-    public List<Path> unneeded(List<BackupSeries> all, Instant now) {
+    public List<Path> expiredFiles(List<BackupSeries> all, Instant now) {
         var from = now.minus(Duration.ofHours(hours));
         var needed = new HashSet<Path>();
         for (int i = 0; i < all.size(); i++) {
             boolean isLast = i == all.size() - 1;
             // A series ended before the next series began.
-            if (isLast || all.get(i + 1).begun().isAfter(from)) keepSince(all.get(i), from, needed);
+            if (isLast || all.get(i + 1).startTime().isAfter(from)) keepSince(all.get(i), from, needed);
         }
         var snapshots =
                 all.stream().flatMap(series -> series.snapshots().stream()).toList();
@@ -57,13 +57,13 @@ public record RetentionPolicy(int hours, int days, int weeks) {
                 weeks,
                 day -> List.of(day.get(IsoFields.WEEK_BASED_YEAR), day.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR)),
                 needed);
-        var unneeded = new ArrayList<Path>();
+        var expired = new ArrayList<Path>();
         for (var series : all) {
-            series.changes().forEach(file -> unneeded.add(file.path()));
-            series.snapshots().forEach(file -> unneeded.add(file.path()));
+            series.changes().forEach(file -> expired.add(file.path()));
+            series.snapshots().forEach(file -> expired.add(file.path()));
         }
-        unneeded.removeAll(needed);
-        return unneeded;
+        expired.removeAll(needed);
+        return expired;
     }
 
     /** Keeps the last snapshot before that time, all later ones, and all changes since that snapshot. */

@@ -29,12 +29,12 @@ public final class SeriesReader implements AutoCloseable {
     }
 
     /** Reads the next record, and delivers its events to {@code changes}. Returns false after the last record. */
-    public boolean next(RevisionTracker.Changes changes) throws IOException {
+    public boolean next(RevisionTracker.EventConsumer changes) throws IOException {
         while (true) {
             var next = file == null ? null : file.next();
             if (next != null) {
                 record = next;
-                if (next.message() instanceof WatchResponse answer) add(answer, changes);
+                if (next.message() instanceof WatchResponse response) add(response, changes);
                 return true;
             }
             if (nextFile == files.size()) return false;
@@ -46,17 +46,17 @@ public final class SeriesReader implements AutoCloseable {
     }
 
     private void requireNoGapBefore(ChangeFile following) throws IOException {
-        long missing = revisions.whole() + 1;
+        long missing = revisions.lastComplete() + 1;
         if (following.firstRevision() <= missing) return;
         throw new IOException("changes from revision " + missing + " to " + (following.firstRevision() - 1)
                 + " are missing: a file before " + following.path() + " is lost");
     }
 
-    private void add(WatchResponse answer, RevisionTracker.Changes changes) throws IOException {
-        clusterId = answer.getHeader().getClusterId();
+    private void add(WatchResponse response, RevisionTracker.EventConsumer changes) throws IOException {
+        clusterId = response.getHeader().getClusterId();
         try {
-            revisions.add(answer, changes);
-        } catch (RevisionTracker.Missing e) {
+            revisions.add(response, changes);
+        } catch (RevisionTracker.MissingRevisionException e) {
             throw new IOException(files.get(nextFile - 1).path() + ": " + e.getMessage(), e);
         }
     }

@@ -29,13 +29,13 @@ public final class CommandRunner {
         line.setUsageHelpWidth(110);
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);
-        line.setParameterExceptionHandler(CommandRunner::onBadLine);
+        line.setParameterExceptionHandler(CommandRunner::onUsageError);
         line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr()));
-        return line.execute(apart(args));
+        return line.execute(splitShortOption(args));
     }
 
     /** Makes {@code -wjson} the same as {@code -w json}. */
-    private static String[] apart(String[] args) {
+    private static String[] splitShortOption(String[] args) {
         var words = args.clone();
         for (int i = 0; i < words.length && !words[i].equals("--"); i++) {
             if (words[i].startsWith("-w") && words[i].length() > 2 && words[i].charAt(2) != '=') {
@@ -45,7 +45,7 @@ public final class CommandRunner {
         return words;
     }
 
-    private static int onBadLine(ParameterException failure, String[] args) {
+    private static int onUsageError(ParameterException failure, String[] args) {
         var command = failure.getCommandLine();
         var err = command.getErr();
         var name = command.getCommandSpec().qualifiedName();

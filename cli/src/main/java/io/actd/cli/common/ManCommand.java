@@ -55,27 +55,27 @@ public final class ManCommand implements Runnable {
 
     private static void options(StringBuilder page, CommandSpec command) {
         for (var parameter : command.positionalParameters()) {
-            if (!parameter.hidden()) described(page, parameter);
+            if (!parameter.hidden()) describe(page, parameter);
         }
         for (var option : command.options()) {
             boolean known = option.inherited() || option.description().length == 0 || option.description()[0].isEmpty();
-            if (!known) described(page, option);
+            if (!known) describe(page, option);
         }
     }
 
-    private static void described(StringBuilder page, PositionalParamSpec parameter) {
-        described(page, parameter.paramLabel(), parameter.description(), "");
+    private static void describe(StringBuilder page, PositionalParamSpec parameter) {
+        describe(page, parameter.paramLabel(), parameter.description(), "");
     }
 
-    private static void described(StringBuilder page, OptionSpec option) {
+    private static void describe(StringBuilder page, OptionSpec option) {
         var names = String.join(", ", option.names());
         var value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-        described(page, names + value, option.description(), String.valueOf(option.defaultValueString()));
+        describe(page, names + value, option.description(), String.valueOf(option.defaultValueString()));
     }
 
-    private static void described(StringBuilder page, String name, String[] description, String byDefault) {
+    private static void describe(StringBuilder page, String name, String[] description, String defaultValue) {
         page.append(".TP\n.B ").append(text(name));
-        for (var each : description) page.append(text(each.replace("${DEFAULT-VALUE}", byDefault)));
+        for (var each : description) page.append(text(each.replace("${DEFAULT-VALUE}", defaultValue)));
     }
 
     private static void paragraphs(StringBuilder page, List<String> paragraphs) {

@@ -7,24 +7,24 @@ import java.util.Locale;
  * terminal. Not thread-safe.
  */
 public final class ProgressBar implements AutoCloseable {
-    private static final long SILENT_NANOS = 1_000_000_000;
-    private static final long EACH_NANOS = 200_000_000;
+    private static final long INITIAL_DELAY_NANOS = 1_000_000_000;
+    private static final long REFRESH_NANOS = 200_000_000;
 
-    private final String what;
+    private final String label;
     private final long totalBytes;
     private final boolean terminal = Boolean.getBoolean("actd.terminal");
-    private final long begunNanos = System.nanoTime();
-    private long toldNanos = begunNanos + SILENT_NANOS;
+    private final long startNanos = System.nanoTime();
+    private long printedNanos = startNanos + INITIAL_DELAY_NANOS;
     private long doneBytes;
-    private boolean told;
+    private boolean printed;
 
     /**
      * Starts timing the work.
      *
      * @param totalBytes 0 if unknown
      */
-    public ProgressBar(String what, long totalBytes) {
-        this.what = what;
+    public ProgressBar(String label, long totalBytes) {
+        this.label = label;
         this.totalBytes = totalBytes;
     }
 
@@ -33,11 +33,11 @@ public final class ProgressBar implements AutoCloseable {
         doneBytes += bytes;
         if (!terminal) return;
         long now = System.nanoTime();
-        if (now - toldNanos < EACH_NANOS) return;
-        toldNanos = now;
-        told = true;
-        double rate = doneBytes / ((now - begunNanos) / 1e9);
-        var line = new StringBuilder("\r\u001b[K").append(what).append(' ').append(ByteSizes.text(doneBytes));
+        if (now - printedNanos < REFRESH_NANOS) return;
+        printedNanos = now;
+        printed = true;
+        double rate = doneBytes / ((now - startNanos) / 1e9);
+        var line = new StringBuilder("\r\u001b[K").append(label).append(' ').append(ByteSizes.text(doneBytes));
         if (totalBytes > 0) {
             long percent = Math.min(99, 100 * doneBytes / totalBytes);
             line.append(String.format(Locale.ROOT, " of %s, %d %%", ByteSizes.text(totalBytes), percent));
@@ -53,6 +53,6 @@ public final class ProgressBar implements AutoCloseable {
     /** Clears the line. */
     @Override
     public void close() {
-        if (told) System.err.print("\r\u001b[K");
+        if (printed) System.err.print("\r\u001b[K");
     }
 }

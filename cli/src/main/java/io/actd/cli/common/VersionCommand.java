@@ -17,10 +17,10 @@ public final class VersionCommand implements Runnable {
     @Override
     public void run() {
         var own = Objects.requireNonNull(spec);
-        var speaks = ServerVersion.CURRENT;
+        var version = ServerVersion.CURRENT;
         var out = own.commandLine().getOut();
         out.println(own.root().name() + " version: " + ServerVersion.ETCD);
-        out.println("API version: " + speaks.major() + "." + speaks.minor());
+        out.println("API version: " + version.major() + "." + version.minor());
         out.flush();
     }
 }

@@ -44,7 +44,7 @@ final class Channels {
      *
      * @throws IOException if the first attempt to connect fails or times out
      */
-    static ManagedChannel connect(URI endpoint, TlsOptions trust, long timeoutNanos)
+    static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
             throws IOException, InterruptedException {
         var builder = builder(endpoint)
                 .eventLoopGroup(EVENT_LOOP)
@@ -53,7 +53,7 @@ final class Channels {
                 .userAgent("actdctl")
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(Integer.MAX_VALUE);
-        if ("https".equals(endpoint.getScheme())) builder.sslContext(trust.context());
+        if ("https".equals(endpoint.getScheme())) builder.sslContext(tls.context());
         else builder.usePlaintext();
         var channel = builder.build();
         try {

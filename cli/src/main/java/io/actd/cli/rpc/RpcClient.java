@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe, but its streams may be used by other threads.
  */
 public final class RpcClient implements AutoCloseable {
-    private static final long PAUSE_MILLIS = 100;
+    private static final long RETRY_DELAY_MILLIS = 100;
 
     /**
      * Endpoints, timeouts and credentials.
@@ -31,27 +31,27 @@ public final class RpcClient implements AutoCloseable {
      */
     public record Settings(
             List<URI> endpoints,
-            TlsOptions trust,
+            TlsOptions tls,
             Duration dialTimeout,
             Duration callTimeout,
             String user,
             String password,
             String token) {
         /** Returns a copy with only this endpoint. */
-        public Settings at(URI endpoint) {
-            return new Settings(List.of(endpoint), trust, dialTimeout, callTimeout, user, password, token);
+        public Settings withEndpoint(URI endpoint) {
+            return new Settings(List.of(endpoint), tls, dialTimeout, callTimeout, user, password, token);
         }
 
         /** Returns a copy with the first endpoint moved to the end. */
         public Settings rotated() {
             var others = new ArrayList<>(endpoints);
             Collections.rotate(others, -1);
-            return new Settings(others, trust, dialTimeout, callTimeout, user, password, token);
+            return new Settings(others, tls, dialTimeout, callTimeout, user, password, token);
         }
 
         /** Returns a copy with another call timeout. */
-        public Settings within(Duration timeout) {
-            return new Settings(endpoints, trust, dialTimeout, timeout, user, password, token);
+        public Settings withCallTimeout(Duration timeout) {
+            return new Settings(endpoints, tls, dialTimeout, timeout, user, password, token);
         }
     }
 
@@ -80,10 +80,10 @@ public final class RpcClient implements AutoCloseable {
         try (var stream = open(method, timeout)) {
             stream.send(request, true);
             long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
-            var answer = stream.next(nanos);
-            if (answer == null) throw new RpcException(RpcException.UNKNOWN, "no response");
+            var response = stream.next(nanos);
+            if (response == null) throw new RpcException(RpcException.UNKNOWN, "no response");
             stream.next(nanos);
-            return answer;
+            return response;
         }
     }
 
@@ -98,8 +98,8 @@ public final class RpcClient implements AutoCloseable {
                 stream.send(request, true);
             }
             for (var stream : streams) {
-                var answer = stream.next(settings.callTimeout.toNanos());
-                if (answer != null) all.add(answer);
+                var response = stream.next(settings.callTimeout.toNanos());
+                if (response != null) all.add(response);
             }
             return all;
         } finally {
@@ -117,18 +117,18 @@ public final class RpcClient implements AutoCloseable {
     }
 
     private <Q, R> RpcStream<Q, R> open(MethodDescriptor<Q, R> method, Duration timeout, String... more) {
-        var connected = connected();
+        var ready = channel();
         var headers = new Metadata();
         if (token != null) headers.put(key("token"), token);
         for (int i = 0; i < more.length; i += 2) headers.put(key(more[i]), more[i + 1]);
-        return new RpcStream<>(connected, method, timeout, headers);
+        return new RpcStream<>(ready, method, timeout, headers);
     }
 
     private static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    private ManagedChannel connected() {
+    private ManagedChannel channel() {
         var known = channel;
         if (known != null) return known;
         try {
@@ -143,19 +143,20 @@ public final class RpcClient implements AutoCloseable {
 
     /** Authenticates. Like etcdctl, tolerates a server that has authentication disabled (spec CT-3). */
     private void login() {
-        var who = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
+        var request = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
-            token = call(AuthGrpc.getAuthenticateMethod(), who.build()).getToken();
+            token = call(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
         } catch (RpcException e) {
-            if (!e.text().equals("etcdserver: authentication is not enabled")) throw new LoginFailed(e.text());
+            if (!e.text().equals("etcdserver: authentication is not enabled"))
+                throw new AuthenticationException(e.text());
         }
     }
 
     /** Thrown if authentication fails, e.g. because of a wrong password. */
-    public static final class LoginFailed extends RuntimeException {
+    public static final class AuthenticationException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        LoginFailed(String text) {
+        AuthenticationException(String text) {
             super(text, null, false, false);
         }
     }
@@ -168,24 +169,24 @@ public final class RpcClient implements AutoCloseable {
     private ManagedChannel connect() throws InterruptedException {
         long deadline = System.nanoTime() + settings.dialTimeout.toNanos();
         while (true) {
-            String why = "";
-            boolean mayPass = false;
+            String reason = "";
+            boolean retryable = false;
             for (var endpoint : settings.endpoints) {
                 try {
                     // As with etcdctl, the last endpoint also gets the call timeout.
                     var extra = endpoint.equals(settings.endpoints.getLast()) ? settings.callTimeout : Duration.ZERO;
                     return Channels.connect(
                             endpoint,
-                            settings.trust,
+                            settings.tls,
                             settings.dialTimeout.plus(extra).toNanos());
                 } catch (IOException e) {
-                    why = "cannot reach " + endpoint + ": " + e.getMessage();
-                    mayPass |= !(e.getCause() instanceof SSLException);
+                    reason = "cannot reach " + endpoint + ": " + e.getMessage();
+                    retryable |= !(e.getCause() instanceof SSLException);
                 }
             }
-            if (!mayPass || System.nanoTime() + PAUSE_MILLIS * 1_000_000 - deadline > 0)
-                throw new RpcException(RpcException.UNAVAILABLE, why);
-            Thread.sleep(PAUSE_MILLIS);
+            if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0)
+                throw new RpcException(RpcException.UNAVAILABLE, reason);
+            Thread.sleep(RETRY_DELAY_MILLIS);
         }
     }
 

@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The CAs that a client trusts, and its certificate, as PEM files.
  *
- * @param authorities null for the JDK's trust store
+ * @param caFile null for the JDK's trust store
  * @param certificate null for none; requires {@code key}
- * @param anybody whether to skip verification of servers
+ * @param skipVerify whether to skip verification of servers
  */
 public record TlsOptions(
-        @Nullable Path authorities,
+        @Nullable Path caFile,
         @Nullable Path certificate,
         @Nullable Path key,
-        boolean anybody) {
+        boolean skipVerify) {
     SslContext context() throws IOException {
         var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         try {
-            if (anybody) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            else if (authorities != null) builder.trustManager(Pem.certificates(authorities));
+            if (skipVerify) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            else if (caFile != null) builder.trustManager(Pem.certificates(caFile));
             if (certificate != null && key != null) {
                 var chain = Pem.certificates(certificate);
                 var own = Pem.key(key);
-                if (!belongTogether(own, chain.getFirst().getPublicKey())) {
+                if (!isMatchingPair(own, chain.getFirst().getPublicKey())) {
                     throw CommandException.badArguments("tls: private key does not match public key: " + key
                             + " does not belong to " + certificate);
                 }
@@ -48,7 +48,7 @@ public record TlsOptions(
     }
 
     /** Whether the public key accepts a signature of the private key. */
-    private static boolean belongTogether(PrivateKey own, PublicKey known) {
+    private static boolean isMatchingPair(PrivateKey own, PublicKey known) {
         var algorithm =
                 switch (known.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";

@@ -11,23 +11,23 @@ record ActdctlRunner(String endpoint) {
     /** The output and the exit status of a command. */
     record Result(int exitCode, String out, String err) {}
 
-    Result run(String... words) {
-        return runWith("", words);
+    Result run(String... args) {
+        return runWith("", args);
     }
 
     /** Runs a command with {@code input} on standard input. */
-    synchronized Result runWith(String input, String... words) {
+    synchronized Result runWith(String input, String... args) {
         var in = System.in;
         var err = System.err;
-        var complaints = new ByteArrayOutputStream();
+        var errors = new ByteArrayOutputStream();
         var tool = new Actdctl();
         var out = new ByteArrayOutputStream();
         tool.out = out;
         System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
-        System.setErr(new PrintStream(complaints, true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
-            int code = tool.execute(Map.of("ETCDCTL_ENDPOINTS", endpoint), words);
-            return new Result(code, out.toString(StandardCharsets.UTF_8), complaints.toString(StandardCharsets.UTF_8));
+            int code = tool.execute(Map.of("ETCDCTL_ENDPOINTS", endpoint), args);
+            return new Result(code, out.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
         } finally {
             System.setIn(in);
             System.setErr(err);

@@ -55,7 +55,7 @@ class ActdctlTest {
 
     /** The values are longer than the flow-control windows of both sides. */
     @Test
-    void longValues_goBothWays() {
+    void largeValues_roundTrip() {
         var value = "0123456789".repeat(100_000);
         assertEquals("OK\n", tool.runWith(value, "put", "long").out());
         for (int i = 0; i < 12; i++) tool.runWith(value, "put", "long/" + i);
@@ -71,7 +71,7 @@ class ActdctlTest {
     }
 
     @Test
-    void savedSnapshot_isWhole() throws Exception {
+    void savedSnapshot_hasChecksumAndOwnerOnlyMode() throws Exception {
         tool.run("put", "saved", "value");
         var file = directory.resolve("backup.db");
         var result = tool.run("snapshot", "save", file.toString());
@@ -86,7 +86,7 @@ class ActdctlTest {
     }
 
     @Test
-    void history_goesBackToTheBeginning() {
+    void history_listsAllVersions() {
         for (var value : List.of("one", "two", "three")) tool.run("put", "told", value);
         assertEquals(
                 "version 3\nthree\nversion 2\ntwo\nversion 1\none\n",
@@ -128,7 +128,7 @@ class ActdctlTest {
 
     /** As with {@code actdctl top | head}. */
     @Test
-    void closedOutput_isNoError() throws Exception {
+    void closedPipe_exitsWith0() throws Exception {
         var pipe = Pipe.open();
         pipe.source().close();
         try (var sink = pipe.sink()) {
@@ -150,7 +150,7 @@ class ActdctlTest {
     }
 
     @Test
-    void lock_waitersKeyIsDeleted_failsAtOnce() throws Exception {
+    void lockWaiterKeyDeleted_failsImmediately() throws Exception {
         tool.run("put", "l2/holder", "");
         var waiter = new FutureTask<>(() -> tool.run("lock", "l2", "--", "true"));
         Thread.ofPlatform().daemon().start(waiter);
@@ -170,7 +170,7 @@ class ActdctlTest {
     void watch_runsACommandForEachChange() throws Exception {
         var seen = directory.resolve("events");
         tool.run("put", "watched", "1");
-        var words = new String[] {
+        var args = new String[] {
             "watch",
             "watched",
             "--rev",
@@ -182,7 +182,7 @@ class ActdctlTest {
         };
         var watching = new Actdctl();
         watching.out = java.io.OutputStream.nullOutputStream();
-        var thread = new Thread(() -> watching.execute(Map.of("ETCDCTL_ENDPOINTS", tool.endpoint()), words));
+        var thread = new Thread(() -> watching.execute(Map.of("ETCDCTL_ENDPOINTS", tool.endpoint()), args));
         thread.setDaemon(true);
         thread.start();
         tool.run("del", "watched");
@@ -202,7 +202,7 @@ class ActdctlTest {
     }
 
     @Test
-    void errors_sayWhatToTry() {
+    void connectionErrors_includeAdvice() {
         var nobody = new ActdctlRunner("127.0.0.1:1").run("get", "a", "--dial-timeout", "200ms");
         assertEquals(1, nobody.exitCode());
         assertTrue(nobody.err().contains("connection refused"), nobody.err());
@@ -218,12 +218,12 @@ class ActdctlTest {
     }
 
     @Test
-    void flagAndVariable_areNotSaidTwice() {
+    void flagAndVariableBothSet_exitsWith1() {
         assertEquals(1, tool.run("get", "a", "--endpoints", "127.0.0.1:2379").exitCode());
     }
 
     @Test
-    void bytesThatAreNoText_arriveAsTheyAre() {
+    void nonUtf8Argument_keepsItsBytes() {
         assertEquals(ByteString.copyFrom(new byte[] {'a', (byte) 0xff}), RawArguments.bytes("a\udcff"));
         assertEquals(ByteString.copyFromUtf8("ключ \ud83d\ude00"), RawArguments.bytes("ключ \ud83d\ude00"));
     }

@@ -85,7 +85,7 @@ class BackupTest {
         var deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (!condition.getAsBoolean()) {
             if (running.isDone()) running.get();
-            assertTrue(System.nanoTime() < deadline, () -> log + "\n" + utl("backup", "list", backup()));
+            assertTrue(System.nanoTime() < deadline, () -> log + "\n" + actdutl("backup", "list", backup()));
             TimeUnit.MILLISECONDS.sleep(10);
         }
     }
@@ -99,7 +99,7 @@ class BackupTest {
             var all = new BackupDirectory(backup()).series();
             if (all.isEmpty() || all.getLast().snapshots().isEmpty()) return 0;
             try (var reader = all.getLast().readLast()) {
-                return reader == null ? 0 : reader.revisions().whole();
+                return reader == null ? 0 : reader.revisions().lastComplete();
             }
         } catch (IOException | RuntimeException e) {
             return 0; // the file does not exist yet, or was just renamed
@@ -119,28 +119,28 @@ class BackupTest {
         }
     }
 
-    private void endBackup() throws Exception {
+    private void stopBackup() throws Exception {
         recorder.stop();
         running.get(30, TimeUnit.SECONDS);
     }
 
-    private static String utl(Object... words) {
+    private static String actdutl(Object... args) {
         var out = new StringWriter();
         var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
         int code = CommandRunner.run(
-                line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
+                line, Arrays.stream(args).map(Object::toString).toArray(String[]::new));
         return code + " " + out;
     }
 
     private long put(String key, String value, String... more) {
-        var words = new ArrayList<>(List.of("put", key, value, "-w", "fields"));
-        words.addAll(List.of(more));
-        var out = tool.run(words.toArray(String[]::new)).out();
+        var args = new ArrayList<>(List.of("put", key, value, "-w", "fields"));
+        args.addAll(List.of(more));
+        var out = tool.run(args.toArray(String[]::new)).out();
         return Long.parseLong(out.replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1"));
     }
 
     /** All keys with their values, revisions and versions. */
-    private static String pairs(ActdctlRunner of, long revision) {
+    private static String keyValues(ActdctlRunner of, long revision) {
         return of.run("get", "", "--prefix", "-w", "json", "--rev", Long.toString(revision))
                 .out()
                 .replaceFirst(".*?\"kvs\"", "");
@@ -148,11 +148,11 @@ class BackupTest {
 
     private Actd restored(String name, String clientUrl, String peerUrl, Object... at) throws Exception {
         var dataDir = directory.resolve(name);
-        var words = new ArrayList<Object>(List.of("backup", "restore", backup(), "--data-dir", dataDir));
-        words.addAll(List.of("--initial-cluster", "default=" + peerUrl, "--initial-advertise-peer-urls", peerUrl));
-        words.addAll(List.of(at));
-        var told = utl(words.toArray());
-        assertTrue(told.startsWith("0 restored"), told);
+        var args = new ArrayList<Object>(List.of("backup", "restore", backup(), "--data-dir", dataDir));
+        args.addAll(List.of("--initial-cluster", "default=" + peerUrl, "--initial-advertise-peer-urls", peerUrl));
+        args.addAll(List.of(at));
+        var output = actdutl(args.toArray());
+        assertTrue(output.startsWith("0 restored"), output);
         return TestServer.start(dataDir, clientUrl, peerUrl);
     }
 
@@ -161,7 +161,7 @@ class BackupTest {
     }
 
     @Test
-    void everyRevision_canBeBroughtBack() throws Exception {
+    void savedRevisions_canBeRestored() throws Exception {
         put("before", "1");
         save(Duration.ofHours(1));
         awaitSaved(2);
@@ -170,7 +170,7 @@ class BackupTest {
         put("leased", "x", "--lease=" + lease);
         tool.runWith("\n\nput a 1\nput b 2\ndel before\n\n\n", "txn");
         long middle = put("a", "2");
-        var then = pairs(tool, middle);
+        var then = keyValues(tool, middle);
         awaitSaved(middle);
         var sawMiddle = Instant.now();
         // Times are in whole seconds.
@@ -180,9 +180,10 @@ class BackupTest {
         tool.run("del", "b");
         long last = put("c", "4");
         awaitSaved(last);
-        endBackup();
+        stopBackup();
 
-        assertTrue(utl("backup", "verify", backup()).startsWith("0 " + backup() + " is valid: 1 snapshots, 1 files"));
+        assertTrue(
+                actdutl("backup", "verify", backup()).startsWith("0 " + backup() + " is valid: 1 snapshots, 1 files"));
         assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
         var between = PointInTime.text(sawMiddle.plusSeconds(1));
         assertEquals(
@@ -191,17 +192,17 @@ class BackupTest {
                         .out());
         try (var member = restored("middle", "--at", middle)) {
             var restored = new ActdctlRunner(member.clientUrls().getFirst());
-            assertEquals(then, pairs(restored, 0));
+            assertEquals(then, keyValues(restored, 0));
             assertTrue(
                     restored.run("lease", "timetolive", lease, "--keys").out().contains("granted with TTL(600s)"));
             assertEquals(middle + 1, revisionAfterPut(restored));
         }
         try (var member = restored("last")) {
             assertEquals(
-                    pairs(tool, last),
-                    pairs(new ActdctlRunner(member.clientUrls().getFirst()), 0));
+                    keyValues(tool, last),
+                    keyValues(new ActdctlRunner(member.clientUrls().getFirst()), 0));
         }
-        assertTrue(utl("backup", "restore", backup(), "--data-dir", directory.resolve("x"), "--at", last + 1)
+        assertTrue(actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("x"), "--at", last + 1)
                 .startsWith("1 Error: cannot restore that point in time"));
     }
 
@@ -213,12 +214,12 @@ class BackupTest {
         tool.run("del", "--prefix", "long/");
         long last = put("after", "1");
         awaitSaved(last);
-        endBackup();
+        stopBackup();
 
         try (var member = restored("last")) {
             assertEquals(
-                    pairs(tool, last),
-                    pairs(new ActdctlRunner(member.clientUrls().getFirst()), 0));
+                    keyValues(tool, last),
+                    keyValues(new ActdctlRunner(member.clientUrls().getFirst()), 0));
         }
     }
 
@@ -229,12 +230,12 @@ class BackupTest {
 
     @Test
     @Tag("soak")
-    void serverAndBackup_mayBothStartAgain() throws Exception {
+    void serverAndRecorderRestart_seriesContinues() throws Exception {
         save(Duration.ZERO); // no file is created or deleted while the backup is copied
         awaitSaved(put("k", "1"));
         // The copy is like the backup of a killed process: its last file is not finished.
         var left = copyOf(backup(), directory.resolve("copy"));
-        endBackup();
+        stopBackup();
         delete(backup());
         Files.move(left, backup());
         put("k", "2");
@@ -249,18 +250,18 @@ class BackupTest {
         awaitSaved(last);
         // The recorder also saves the hash of all changes up to the snapshot.
         await(() -> lastSnapshot() >= last);
-        endBackup();
+        stopBackup();
         assertEquals(1, new BackupDirectory(backup()).series().size());
-        var told = utl("backup", "verify", backup());
-        assertTrue(told.startsWith("0 ") && !told.contains(" 0 replayed"), told);
+        var output = actdutl("backup", "verify", backup());
+        assertTrue(output.startsWith("0 ") && !output.contains(" 0 replayed"), output);
         ForgedChanges.replaceValue(backup(), "3", "x");
-        told = utl("backup", "verify", backup());
-        assertTrue(told.startsWith("1 ") && told.contains("and the server had"), told);
+        output = actdutl("backup", "verify", backup());
+        assertTrue(output.startsWith("1 ") && output.contains("and the server had"), output);
     }
 
     /** A snapshot has no hash if the server stops right after sending it. */
     @Test
-    void wrongChangeBeforeASnapshotWithoutHash_isNoticed() throws Exception {
+    void forgedChangeBeforeUnhashedSnapshot_isDetected() throws Exception {
         save(Duration.ofSeconds(1));
         awaitSaved(1);
         for (var value : List.of("1", "2")) {
@@ -268,33 +269,33 @@ class BackupTest {
             awaitSaved(revision);
             await(() -> lastSnapshot() >= revision);
         }
-        endBackup();
+        stopBackup();
         ForgedChanges.removeHashesBefore(backup(), lastSnapshot());
-        assertTrue(utl("backup", "verify", backup()).startsWith("0 "));
+        assertTrue(actdutl("backup", "verify", backup()).startsWith("0 "));
         ForgedChanges.replaceValue(backup(), "1", "x");
-        var told = utl("backup", "verify", backup());
-        assertTrue(told.startsWith("1 ") && told.contains("and the server had"), told);
+        var output = actdutl("backup", "verify", backup());
+        assertTrue(output.startsWith("1 ") && output.contains("and the server had"), output);
     }
 
     @Test
-    void lostFileOfChanges_isNoticed() throws Exception {
+    void missingChangeFile_isDetected() throws Exception {
         var ends = new ArrayList<Long>();
         for (int i = 0; i < 3; i++) {
             save(Duration.ofHours(1));
             awaitSaved(1);
             for (int j = 0; j < 2; j++) ends.add(put("k" + i, "v"));
             awaitSaved(ends.getLast());
-            endBackup();
+            stopBackup();
         }
         var series = new BackupDirectory(backup()).series().getFirst();
         var whole = copyOf(backup(), directory.resolve("whole"));
         for (int lost = 0; lost < 2; lost++) {
             Files.delete(series.changes().get(lost).path());
             var gap = "changes from revision " + ends.get(2 * lost) + " to " + ends.get(2 * lost + 1) + " are missing";
-            var told = utl("backup", "verify", backup());
-            assertTrue(told.startsWith("1 ") && told.contains(gap), told);
-            told = utl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
-            assertTrue(told.startsWith("1 ") && told.contains(gap), told);
+            var output = actdutl("backup", "verify", backup());
+            assertTrue(output.startsWith("1 ") && output.contains(gap), output);
+            output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
+            assertTrue(output.startsWith("1 ") && output.contains(gap), output);
             delete(backup());
             copyOf(whole, backup());
         }
@@ -310,25 +311,25 @@ class BackupTest {
 
     /** The server keeps the hash of a compacted revision from before the compaction; the snapshot has fewer records. */
     @Test
-    void snapshotOfACompactedRevision_isSound() throws Exception {
+    void snapshotOfCompactedRevision_verifies() throws Exception {
         put("k", "1");
         long last = put("k", "2");
         tool.run("compaction", "--physical", Long.toString(last));
         save(Duration.ofHours(1));
         awaitSaved(last);
-        endBackup();
-        var told = utl("backup", "verify", backup());
-        assertTrue(told.startsWith("0 "), told);
+        stopBackup();
+        var output = actdutl("backup", "verify", backup());
+        assertTrue(output.startsWith("0 "), output);
     }
 
     @Test
-    void withoutInterval_thereIsOneSnapshot() throws Exception {
+    void zeroInterval_takesOneSnapshot() throws Exception {
         tool.run("compaction", Long.toString(put("k", "1")));
         save(Duration.ZERO);
         awaitSaved(1);
         // The recorder asks for the compacted revision when no snapshot is due.
         await(() -> snapshots() > 1 || knowsCompaction());
-        endBackup();
+        stopBackup();
         assertEquals(1, snapshots());
     }
 
@@ -343,7 +344,7 @@ class BackupTest {
     private boolean knowsCompaction() {
         try (var changes = new BackupDirectory(backup()).series().getLast().allChanges()) {
             while (changes.next((event, sub) -> {})) {
-                if (changes.message() instanceof WatchResponse answer && answer.getCanceled()) return true;
+                if (changes.message() instanceof WatchResponse response && response.getCanceled()) return true;
             }
             return false;
         } catch (IOException e) {
@@ -352,26 +353,26 @@ class BackupTest {
     }
 
     @Test
-    void historyWithAGap_beginsAnew() throws Exception {
+    void changesCompacted_startsNewSeries() throws Exception {
         save(Duration.ofHours(1));
         awaitSaved(put("k", "1"));
-        endBackup();
+        stopBackup();
         put("k", "2");
         tool.run("compaction", Long.toString(put("k", "3")));
         save(Duration.ofHours(1));
         await(() -> log.stream().anyMatch(line -> line.contains("were compacted")));
         awaitSaved(put("k", "4"));
-        endBackup();
+        stopBackup();
         assertEquals(2, new BackupDirectory(backup()).series().size());
     }
 
     @Test
-    void restoredStore_beginsAnew() throws Exception {
+    void clusterRestored_startsNewSeries() throws Exception {
         save(Duration.ofHours(1));
         awaitSaved(1);
         long first = put("k", "1");
         awaitSaved(put("k", "2"));
-        endBackup();
+        stopBackup();
         var url = server.clientUrls().getFirst();
         server.close();
         server = restored("new", url, peerUrl, "--at", first);
@@ -379,9 +380,9 @@ class BackupTest {
         save(Duration.ofHours(1));
         await(() -> log.stream().anyMatch(line -> line.contains("the store was restored")));
         awaitSaved(put("k", "3"));
-        endBackup();
+        stopBackup();
         assertEquals(2, new BackupDirectory(backup()).series().size());
-        assertTrue(utl("backup", "verify", backup()).startsWith("0 "));
+        assertTrue(actdutl("backup", "verify", backup()).startsWith("0 "));
     }
 
     private static Path copyOf(Path from, Path to) throws IOException {

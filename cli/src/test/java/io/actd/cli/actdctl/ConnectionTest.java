@@ -22,15 +22,15 @@ class ConnectionTest {
     @TempDir
     static Path dir;
 
-    private static TestCa authority;
+    private static TestCa ca;
     private static Actd member;
     private static String url;
 
     @BeforeAll
     static void start() throws Exception {
-        authority = new TestCa(dir, "ca.crt");
-        authority.issue("server", "server", "127.0.0.1");
-        authority.issue("client", "client");
+        ca = new TestCa(dir, "ca.crt");
+        ca.issue("server", "server", "127.0.0.1");
+        ca.issue("client", "client");
         var peers = TestServer.peerUrl();
         member = Actd.start(Map.of(
                 "data-dir",
@@ -78,7 +78,7 @@ class ConnectionTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,256,true", "EC,256,false"})
     void clientKey_isReadInEachFormat(String algorithm, int bits, boolean pkcs8) {
-        authority.issue("formats", "client", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8);
+        ca.issue("formats", "client", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8);
         assertEquals(new ActdctlRunner.Result(0, "OK\n", ""), put(url, "formats", "--cacert=" + file("ca.crt")));
     }
 

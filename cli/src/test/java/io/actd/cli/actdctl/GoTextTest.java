@@ -12,14 +12,14 @@ class GoTextTest {
     void bytes_areQuotedAsGoQuotesThem() {
         assertEquals(
                 "\"a\\n\\\"é\\x01\\xff\"",
-                GoText.quoted(
+                GoText.quote(
                         ByteString.copyFromUtf8("a\n\"é\u0001").concat(ByteString.copyFrom(new byte[] {(byte) 0xff}))));
-        assertEquals("a\n\"é", GoText.unquoted("\"a\\n\\\"é\""));
-        assertEquals(List.of("put", "a b", "c\"d"), GoText.words("put \"a b\" 'c\"d'"));
+        assertEquals("a\n\"é", GoText.unquote("\"a\\n\\\"é\""));
+        assertEquals(List.of("put", "a b", "c\"d"), GoText.splitArgs("put \"a b\" 'c\"d'"));
     }
 
     @Test
-    void durations_goBothWays() {
+    void durations_areFormattedAndParsed() {
         assertEquals("2.887ms", GoText.duration(2_887_000));
         assertEquals("1m2.5s", GoText.duration(62_500_000_000L));
         assertEquals(Duration.ofSeconds(90), GoText.duration("t", "1m30s"));

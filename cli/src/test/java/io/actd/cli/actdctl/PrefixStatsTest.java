@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PrefixStatsTest {
     private final PrefixStats prefixes = new PrefixStats(0, 2);
 
-    private static KeyValue pair(String key, String value) {
+    private static KeyValue kv(String key, String value) {
         return KeyValue.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8(value))
@@ -26,22 +26,22 @@ class PrefixStatsTest {
     }
 
     @Test
-    void changes_areCountedWithWhatWasBefore() {
-        prefixes.add(pair("/registry/pods/default/a", "1"));
-        prefixes.add(pair("plain", "22"));
+    void events_adjustCountsByPreviousValue() {
+        prefixes.add(kv("/registry/pods/default/a", "1"));
+        prefixes.add(kv("plain", "22"));
         assertEquals("/registry/pods/ 1 25 0 0;  1 7 0 0", counts());
         prefixes.add(Event.newBuilder()
-                .setKv(pair("/registry/pods/default/a", "333"))
-                .setPrevKv(pair("/registry/pods/default/a", "1"))
+                .setKv(kv("/registry/pods/default/a", "333"))
+                .setPrevKv(kv("/registry/pods/default/a", "1"))
                 .build());
-        prefixes.add(Event.newBuilder().setKv(pair("x/y", "")).build());
+        prefixes.add(Event.newBuilder().setKv(kv("x/y", "")).build());
         prefixes.add(Event.newBuilder()
                 .setType(Event.EventType.DELETE)
-                .setKv(pair("plain", ""))
-                .setPrevKv(pair("plain", "22"))
+                .setKv(kv("plain", ""))
+                .setPrevKv(kv("plain", "22"))
                 .build());
         assertEquals("/registry/pods/ 1 27 1 27; x/ 1 3 1 3;  0 0 1 0", counts());
-        prefixes.forgetWrites();
+        prefixes.resetWrites();
         assertEquals("/registry/pods/ 1 27 0 0; x/ 1 3 0 0;  0 0 0 0", counts());
     }
 }

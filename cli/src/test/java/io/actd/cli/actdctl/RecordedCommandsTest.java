@@ -21,14 +21,14 @@ class RecordedCommandsTest {
     @TempDir
     Path directory;
 
-    private record Recorded(List<String> words, String input, String output, String end) {
+    private record Recorded(List<String> args, String input, String output, String end) {
         static Recorded of(String block) {
             int end = block.lastIndexOf("\n= ");
             var command = block.substring(0, block.indexOf('\n'));
             int input = command.indexOf(" < ");
             return new Recorded(
-                    GoText.words(input < 0 ? command : command.substring(0, input)),
-                    input < 0 ? "" : GoText.unquoted(command.substring(input + 3)),
+                    GoText.splitArgs(input < 0 ? command : command.substring(0, input)),
+                    input < 0 ? "" : GoText.unquote(command.substring(input + 3)),
                     block.substring(command.length() + 1, end + 1),
                     block.substring(end + 3).strip());
         }
@@ -52,15 +52,15 @@ class RecordedCommandsTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> commands() throws IOException {
+    Stream<DynamicTest> recordedCommands_matchEtcdctlOutput() throws IOException {
         var tests = new ArrayList<DynamicTest>();
         for (var server : parts("# fresh server\n")) {
-            tests.add(DynamicTest.dynamicTest("server " + tests.size(), () -> play(server)));
+            tests.add(DynamicTest.dynamicTest("server " + tests.size(), () -> replay(server)));
         }
         return tests.stream();
     }
 
-    private void play(String server) throws Exception {
+    private void replay(String server) throws Exception {
         var name = "data" + server.length();
         try (var member = TestServer.start(directory.resolve(name))) {
             var url = member.clientUrls().getFirst();
@@ -70,15 +70,15 @@ class RecordedCommandsTest {
             for (var block : server.split("(?m)^\\$ ")) {
                 if (block.isBlank()) continue;
                 var recorded = Recorded.of(block);
-                var result = tool.runWith(recorded.input, recorded.words.toArray(String[]::new));
+                var result = tool.runWith(recorded.input, recorded.args.toArray(String[]::new));
                 var error = result.err()
                         .lines()
                         .filter(line -> line.startsWith("Error:"))
                         .findFirst();
                 var end =
                         "= " + result.exitCode() + error.map(text -> " " + text).orElse("");
-                expected.append(recorded.words + "\n" + recorded.output + "= " + recorded.end + "\n");
-                printed.append(recorded.words + "\n" + result.out() + end + "\n");
+                expected.append(recorded.args + "\n" + recorded.output + "= " + recorded.end + "\n");
+                printed.append(recorded.args + "\n" + result.out() + end + "\n");
             }
             assertEquals(comparable(expected.toString(), url), comparable(printed.toString(), url));
         }

@@ -28,7 +28,7 @@ class WatchPositionTest {
     }
 
     @Test
-    void interruptedWithinARevision_resumesThere_andRepeatsNoEvent() {
+    void interruptedWithinRevision_resumesWithoutDuplicates() {
         var position = new WatchPosition(0);
         position.advance(created(6));
         assertEquals(events(true, 7, "a", "b"), position.advance(events(true, 7, "a", "b")));

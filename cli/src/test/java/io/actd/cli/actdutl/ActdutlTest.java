@@ -46,16 +46,16 @@ class ActdutlTest {
         }
     }
 
-    private static Result run(Object... words) {
+    private static Result run(Object... args) {
         var out = new StringWriter();
         var err = new StringWriter();
         var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         int code = CommandRunner.run(
-                line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
+                line, Arrays.stream(args).map(Object::toString).toArray(String[]::new));
         return new Result(code, out.toString(), err.toString());
     }
 
-    private static void assertRefused(int exitCode, String text, Result result) {
+    private static void assertFails(int exitCode, String text, Result result) {
         assertTrue(result.err.startsWith("Error: " + text), result.err);
         assertEquals(exitCode, result.exitCode);
         assertEquals("", result.out);
@@ -87,52 +87,52 @@ class ActdutlTest {
     }
 
     @Test
-    void wrongWords_endAsWithEtcdutl() { // spec ctl.md §1.2
-        assertRefused(128, "snapshot status requires exactly one argument", run("snapshot", "status"));
-        assertRefused(4, "unsupported output format", run("snapshot", "status", snapshot, "-w", "xml"));
-        assertRefused(4, "protobuf not supported", run("snapshot", "status", snapshot, "-w", "protobuf"));
-        assertRefused(1, "unknown command \"foo\" for \"actdutl\"", run("foo"));
-        assertRefused(1, "unknown flag: --foo", run("snapshot", "status", snapshot, "--foo"));
-        assertRefused(
+    void invalidArguments_failAsInEtcdutl() { // spec ctl.md §1.2
+        assertFails(128, "snapshot status requires exactly one argument", run("snapshot", "status"));
+        assertFails(4, "unsupported output format", run("snapshot", "status", snapshot, "-w", "xml"));
+        assertFails(4, "protobuf not supported", run("snapshot", "status", snapshot, "-w", "protobuf"));
+        assertFails(1, "unknown command \"foo\" for \"actdutl\"", run("foo"));
+        assertFails(1, "unknown flag: --foo", run("snapshot", "status", snapshot, "--foo"));
+        assertFails(
                 1, directory.resolve("none") + ": no such file", run("snapshot", "status", directory.resolve("none")));
-        assertRefused(
+        assertFails(
                 128,
                 "--mark-compacted required if --revision-bump > 0",
                 run("snapshot", "restore", snapshot, "--bump-revision", 5));
-        assertRefused(1, "couldn't find local name \"x\"", run("snapshot", "restore", snapshot, "--name", "x"));
+        assertFails(1, "couldn't find local name \"x\"", run("snapshot", "restore", snapshot, "--name", "x"));
     }
 
     private Result restore(Object... more) {
-        var words = new java.util.ArrayList<Object>(
+        var args = new java.util.ArrayList<Object>(
                 List.of("snapshot", "restore", snapshot, "--data-dir", directory.resolve("new")));
-        words.addAll(List.of(more));
-        return run(words.toArray());
+        args.addAll(List.of(more));
+        return run(args.toArray());
     }
 
-    private Map<String, String> metaRows() {
-        var rows = new HashMap<String, String>();
+    private Map<String, String> metaRecords() {
+        var records = new HashMap<String, String>();
         var store = directory.resolve("new/member/snap/db");
-        try (var engine = BackendFactory.NATIVE.open(store, DataDirBuilder.ENVIRONMENT);
-                var meta = engine.scan(Bucket.META, new byte[0], null)) {
+        try (var backend = BackendFactory.NATIVE.open(store, DataDirBuilder.ENVIRONMENT);
+                var meta = backend.scan(Bucket.META, new byte[0], null)) {
             while (meta.next())
-                rows.put(new String(meta.key(), StandardCharsets.US_ASCII), Arrays.toString(meta.value()));
+                records.put(new String(meta.key(), StandardCharsets.US_ASCII), Arrays.toString(meta.value()));
         }
-        return rows;
+        return records;
     }
 
     @Test
-    void restoredMember_isOneOfANewCluster() throws IOException {
+    void restoredMember_belongsToNewCluster() throws IOException {
         var cluster = "m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380";
         var result = restore(
                 "--name", "m2", "--initial-cluster", cluster, "--initial-advertise-peer-urls", "http://10.0.0.2:2380");
         assertEquals("", result.out);
         assertEquals(0, result.exitCode, result.err);
         assertEquals(List.of("new", "s.db"), List.copyOf(files()));
-        var founders = InitialMembers.of("m2", cluster, "etcd-cluster", "http://10.0.0.2:2380");
+        var initialMembers = InitialMembers.of("m2", cluster, "etcd-cluster", "http://10.0.0.2:2380");
         var walDir = directory.resolve("new/member/wal");
         var log = Wal.read(DataDirBuilder.ENVIRONMENT.disk(), walDir);
-        assertEquals(founders.self(), log.metadata().memberId());
-        assertEquals(founders.clusterId(), log.metadata().clusterId());
+        assertEquals(initialMembers.self(), log.metadata().memberId());
+        assertEquals(initialMembers.clusterId(), log.metadata().clusterId());
         assertEquals(2, log.snapshot().index());
         assertEquals(2, log.snapshot().membership().voters().size());
         assertTrue(DiskIdentity.of(DataDirBuilder.ENVIRONMENT, walDir).used());
@@ -141,9 +141,9 @@ class ActdutlTest {
                 .orElseThrow();
         assertEquals("m2", restored.self());
         assertEquals(cluster, restored.initialCluster());
-        try (var engine = BackendFactory.NATIVE.open(
+        try (var backend = BackendFactory.NATIVE.open(
                         directory.resolve("new/member/snap/db"), DataDirBuilder.ENVIRONMENT);
-                var view = engine.view()) {
+                var view = backend.view()) {
             assertEquals(log.snapshot(), ConsistentIndexReader.of(view));
         }
     }
@@ -151,7 +151,8 @@ class ActdutlTest {
     @Test
     void bumpedRevision_isCompacted() { // spec FM-65
         assertEquals(0, restore("--bump-revision", 1000, "--mark-compacted").exitCode);
-        assertTrue(metaRows().get("scheduledCompactRev").startsWith("[0, 0, 0, 0, 0, 0, 3, -18, 95"), "revision 1006");
+        assertTrue(
+                metaRecords().get("scheduledCompactRev").startsWith("[0, 0, 0, 0, 0, 0, 3, -18, 95"), "revision 1006");
     }
 
     @Test
@@ -160,45 +161,45 @@ class ActdutlTest {
         var changed = whole.clone();
         changed[9000] ^= 1;
         Files.write(snapshot, changed);
-        assertRefused(1, "expected sha256 [", restore());
+        assertFails(1, "expected sha256 [", restore());
         Files.write(snapshot, Arrays.copyOf(whole, 10_000));
-        assertRefused(1, "snapshot missing hash but --skip-hash-check=false", restore());
-        assertRefused(1, "damaged at page 2: the file ends here", restore("--skip-hash-check"));
+        assertFails(1, "snapshot missing hash but --skip-hash-check=false", restore());
+        assertFails(1, "damaged at page 2: the file ends here", restore("--skip-hash-check"));
         Files.writeString(snapshot, "something else");
-        assertRefused(1, "not a file of bbolt", restore("--skip-hash-check"));
+        assertFails(1, "not a file of bbolt", restore("--skip-hash-check"));
         assertEquals(List.of("s.db"), List.copyOf(files()));
     }
 
     @Test
-    void whatIsThere_isNotWrittenOver() throws IOException {
+    void existingDirectory_isNotOverwritten() throws IOException {
         var there = Files.createDirectories(directory.resolve("new/member"));
         var target = directory.resolve("new");
-        assertRefused(1, "data-dir \"" + target + "\" not empty or could not be read", restore());
+        assertFails(1, "data-dir \"" + target + "\" not empty or could not be read", restore());
         Files.delete(there);
         assertEquals(0, restore().exitCode);
-        assertRefused(
+        assertFails(
                 1,
                 "wal-dir \"" + target + "\" exists",
                 run("snapshot", "restore", snapshot, "--data-dir", directory.resolve("other"), "--wal-dir", target));
     }
 
     @Test
-    void directoryWithoutBackup_isNotSound() throws IOException {
-        assertRefused(1, directory + " holds no backup", run("backup", "verify", directory));
+    void directoryWithoutBackup_failsVerification() throws IOException {
+        assertFails(1, directory + " holds no backup", run("backup", "verify", directory));
         Files.createDirectory(directory.resolve("20261220T104207Z"));
-        assertRefused(1, directory + " has no snapshot yet", run("backup", "verify", directory));
+        assertFails(1, directory + " has no snapshot yet", run("backup", "verify", directory));
     }
 
     @Test
-    void directoryInsteadOfASnapshot_isNamed() {
-        assertRefused(1, directory + " is a directory", run("snapshot", "status", directory));
+    void wrongKindOfDirectory_isRejected() {
+        assertFails(1, directory + " is a directory", run("snapshot", "status", directory));
         restore();
         var ofActd = directory.resolve("new");
-        assertRefused(1, ofActd + " is a data directory of actd", run("import", ofActd));
+        assertFails(1, ofActd + " is a data directory of actd", run("import", ofActd));
     }
 
     @Test
-    void logElsewhere_isMadeThere() {
+    void walDirFlag_placesWal() {
         assertEquals(0, restore("--wal-dir", directory.resolve("log")).exitCode);
         var log = Wal.read(DataDirBuilder.ENVIRONMENT.disk(), directory.resolve("log"));
         assertEquals(1, log.snapshot().index());
@@ -206,20 +207,20 @@ class ActdutlTest {
 
     @Test
     void otherDirectories_areNotImportedOrExported() {
-        assertRefused(1, directory.resolve("member/wal") + " does not exist", run("import", directory));
-        assertRefused(1, directory.resolve("member/wal") + " does not exist", run("export", directory));
+        assertFails(1, directory.resolve("member/wal") + " does not exist", run("import", directory));
+        assertFails(1, directory.resolve("member/wal") + " does not exist", run("export", directory));
     }
 
     @Test
-    void restoredMember_isDefragmented_andNeedsNoMigration() {
+    void restoredMember_defragmentsAndNeedsNoMigration() {
         var dataDir = directory.resolve("new");
         restore();
         assertTrue(run("defrag", "--data-dir", dataDir).err.startsWith("defragmented " + dataDir + ": "));
         assertEquals(0, run("migrate", "--data-dir", dataDir, "--target-version", "3.7").exitCode);
-        assertRefused(
+        assertFails(
                 1, "the files of actd are the same", run("migrate", "--data-dir", dataDir, "--target-version", "3.6"));
-        assertRefused(1, "wrong target version", run("migrate", "--data-dir", dataDir, "--target-version", "x"));
-        assertRefused(1, directory.resolve("member/wal") + " does not exist", run("defrag", "--data-dir", directory));
+        assertFails(1, "wrong target version", run("migrate", "--data-dir", dataDir, "--target-version", "x"));
+        assertFails(1, directory.resolve("member/wal") + " does not exist", run("defrag", "--data-dir", directory));
     }
 
     @Test
@@ -231,7 +232,7 @@ class ActdutlTest {
     }
 
     @Test
-    void completion_knowsCommandsAndFlags() {
+    void completion_listsCommandsAndFlags() {
         for (var shell : List.of("bash", "zsh", "fish")) {
             var script = run("completion", shell).out;
             assertTrue(script.contains("restore") && script.contains("skip-hash-check"), script);

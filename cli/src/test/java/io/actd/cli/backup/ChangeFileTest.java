@@ -27,20 +27,19 @@ class ChangeFileTest {
     private BackupDirectory backup;
 
     static WatchResponse changes(boolean fragment, long... revisions) {
-        var answer = WatchResponse.newBuilder().setFragment(fragment);
+        var response = WatchResponse.newBuilder().setFragment(fragment);
         for (long revision : revisions) {
-            var pair =
-                    KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).setModRevision(revision);
-            answer.addEvents(Event.newBuilder().setKv(pair));
+            var kv = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).setModRevision(revision);
+            response.addEvents(Event.newBuilder().setKv(kv));
         }
-        return answer.build();
+        return response.build();
     }
 
     /** A file left by a killed process. It has one change in each revision, from revision 7 on. */
     @BeforeEach
     void write() throws IOException {
         backup = new BackupDirectory(directory);
-        try (var file = BackupDirectory.changes(backup.begin(BEGUN), BEGUN, 7)) {
+        try (var file = BackupDirectory.createChangeFile(backup.createSeries(BEGUN), BEGUN, 7)) {
             for (int i = 0; i < REVISIONS; i++) file.append(new ChangeRecord(1000 + i, changes(false, 7 + i)));
         }
     }
@@ -51,14 +50,14 @@ class ChangeFileTest {
 
     private long lastRevision() throws IOException {
         try (var reader = backup.series().getFirst().readLast()) {
-            return reader == null ? 0 : reader.revisions().whole();
+            return reader == null ? 0 : reader.revisions().lastComplete();
         }
     }
 
     @Test
-    void namesTellWhatIsThere() throws IOException {
+    void fileName_encodesTimeRevisionAndState() throws IOException {
         assertEquals(directory.resolve("20261220T104207Z/20261220T104207Z-r7.changes.part"), file().path());
-        backup.finishLeft();
+        backup.recoverUnfinished();
         assertEquals(
                 new ChangeFile(directory.resolve("20261220T104207Z/20261220T104207Z-r7.changes"), BEGUN, 7, true),
                 file());
@@ -67,15 +66,15 @@ class ChangeFileTest {
     @Test
     void fileThatIsFinishedMeanwhile_isStillRead() throws IOException {
         var listed = backup.series().getFirst();
-        backup.finishLeft();
+        backup.recoverUnfinished();
         try (var reader = listed.readLast()) {
             assertEquals(
-                    11, java.util.Objects.requireNonNull(reader).revisions().whole());
+                    11, java.util.Objects.requireNonNull(reader).revisions().lastComplete());
         }
     }
 
     @Test
-    void fileThatWasLeft_isGoodUpToItsLastWholeRecord() throws IOException {
+    void unfinishedFile_isReadUpToLastCompleteRecord() throws IOException {
         var part = file().path();
         var whole = Files.readAllBytes(part);
         int record = (whole.length - ChangeRecord.MAGIC.length) / REVISIONS;
@@ -83,19 +82,19 @@ class ChangeFileTest {
             Files.write(part, Arrays.copyOf(whole, length));
             int records = (length - ChangeRecord.MAGIC.length) / record;
             assertEquals(6 + records, lastRevision());
-            backup.finishLeft();
+            backup.recoverUnfinished();
             assertTrue(file().isFinished());
             assertEquals(6 + records, lastRevision());
             Files.delete(file().path());
         }
         Files.write(part, Arrays.copyOf(whole, 3));
-        backup.finishLeft();
+        backup.recoverUnfinished();
         assertEquals(0, backup.series().getFirst().changes().size());
     }
 
     @Test
-    void finishedFile_isRefusedOnceAByteIsGoneOrChanged() throws IOException {
-        backup.finishLeft();
+    void finishedFileTruncatedOrCorrupt_isRejected() throws IOException {
+        backup.recoverUnfinished();
         var path = file().path();
         var whole = Files.readAllBytes(path);
         for (int at = 0; at < whole.length; at++) {
@@ -110,32 +109,33 @@ class ChangeFileTest {
     }
 
     @Test
-    void revisionLeftOut_isNoticed() throws IOException {
+    void skippedRevision_isDetected() throws IOException {
         var revisions = new RevisionTracker(6);
         revisions.add(changes(false, 7, 7, 8), (change, sub) -> {});
-        assertEquals(8, revisions.whole());
+        assertEquals(8, revisions.lastComplete());
         var missing = assertThrows(
-                RevisionTracker.Missing.class, () -> revisions.add(changes(false, 11), (change, sub) -> {}));
+                RevisionTracker.MissingRevisionException.class,
+                () -> revisions.add(changes(false, 11), (change, sub) -> {}));
         assertEquals("changes from revision 9 to 10 are missing", missing.getMessage());
     }
 
     @Test
-    void revisionInParts_countsOnceItIsWhole_andNoChangeIsRepeated() throws IOException {
+    void fragmentedRevision_completesWithoutDuplicates() throws IOException {
         var revisions = new RevisionTracker(6);
         var subs = new StringBuilder();
-        RevisionTracker.Changes told =
+        RevisionTracker.EventConsumer output =
                 (change, sub) -> subs.append(change.getKv().getModRevision() + "/" + sub + " ");
-        revisions.add(changes(true, 7, 8), told);
-        assertEquals(7, revisions.whole());
-        revisions.add(WatchResponse.newBuilder().setCreated(true).build(), told); // a new watch
-        revisions.add(changes(true, 7, 8, 8), told);
-        revisions.add(changes(false, 8), told);
-        assertEquals(8, revisions.whole());
+        revisions.add(changes(true, 7, 8), output);
+        assertEquals(7, revisions.lastComplete());
+        revisions.add(WatchResponse.newBuilder().setCreated(true).build(), output); // a new watch
+        revisions.add(changes(true, 7, 8, 8), output);
+        revisions.add(changes(false, 8), output);
+        assertEquals(8, revisions.lastComplete());
         assertEquals("7/0 8/0 8/1 8/2 ", subs.toString());
     }
 
     @Test
-    void onlyOneWrites() throws IOException {
+    void secondWriter_cannotLockDirectory() throws IOException {
         try (var lock = backup.lock()) {
             assertThrows(io.actd.cli.common.CommandException.class, backup::lock);
         }

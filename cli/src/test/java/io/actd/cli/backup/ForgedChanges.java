@@ -14,7 +14,7 @@ public final class ForgedChanges {
 
     /** Replaces a value in all finished files of a backup. */
     public static void replaceValue(Path backup, String from, String to) throws IOException {
-        rewrite(backup, message -> message instanceof WatchResponse answer ? replaced(answer, from, to) : message);
+        rewrite(backup, message -> message instanceof WatchResponse response ? replaced(response, from, to) : message);
     }
 
     /** Removes the server's hashes of all revisions before this one. */
@@ -42,8 +42,8 @@ public final class ForgedChanges {
         }
     }
 
-    private static WatchResponse replaced(WatchResponse answer, String from, String to) {
-        var changed = answer.toBuilder();
+    private static WatchResponse replaced(WatchResponse response, String from, String to) {
+        var changed = response.toBuilder();
         for (var event : changed.getEventsBuilderList()) {
             boolean same = event.getKv().getValue().toStringUtf8().equals(from);
             if (same) event.getKvBuilder().setValue(ByteString.copyFromUtf8(to));

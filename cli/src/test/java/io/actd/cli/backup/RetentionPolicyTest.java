@@ -37,18 +37,18 @@ class RetentionPolicyTest {
             series.snapshots().forEach(file -> files.add(file.path()));
             series.changes().forEach(file -> files.add(file.path()));
         }
-        files.removeAll(RetentionPolicy.parse(rules).unneeded(List.of(all), now));
+        files.removeAll(RetentionPolicy.parse(rules).expiredFiles(List.of(all), now));
         return files.stream().map(Path::toString).collect(Collectors.joining(" "));
     }
 
     @Test
-    void everyChangeOfSomeHours_needsTheSnapshotBefore() {
+    void hourlyRetention_keepsPrecedingSnapshot() {
         assertEquals("s8 s9 c8 c8.5 c9 c9.5", kept("24h", day(9.75), series(0, 9)));
         assertEquals("s9 c9 c9.5", kept("6h", day(9.75), series(0, 9)));
     }
 
     @Test
-    void ofDaysAndWeeks_theLastSnapshotIsKept() {
+    void dailyAndWeeklyRetention_keepLastSnapshotOfEach() {
         // Day 0, 7 and 14 are Mondays.
         assertEquals("s6 s13 s14 s15 s16 c16 c16.5", kept("1h,3d,3w", day(16.5), series(0, 16)));
     }
@@ -61,12 +61,12 @@ class RetentionPolicyTest {
 
     @Test
     void lastSnapshot_isAlwaysKept() {
-        var begun = new BackupSeries(Path.of("new"), day(9), List.of(), List.of());
-        assertEquals("s5", kept("0h", day(30), series(3, 5), begun));
+        var startTime = new BackupSeries(Path.of("new"), day(9), List.of(), List.of());
+        assertEquals("s5", kept("0h", day(30), series(3, 5), startTime));
     }
 
     @Test
-    void otherRules_areRefused() {
+    void malformedPolicy_isRejected() {
         for (var rules : List.of("24", "24h;7d", "h", "5y", ""))
             assertThrows(CommandException.class, () -> RetentionPolicy.parse(rules));
     }

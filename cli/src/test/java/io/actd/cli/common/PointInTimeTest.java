@@ -15,7 +15,7 @@ class PointInTimeTest {
     }
 
     @Test
-    void revisionsAndTimes_areToldApart() {
+    void revisionsAndTimes_areParsed() {
         assertEquals(new PointInTime.Revision(1042), PointInTime.parse("1042", NOW));
         assertTime("2026-12-20T09:42:00Z", "10:42");
         assertTime("2026-12-20T08:42:30Z", "9:42:30");
@@ -27,7 +27,7 @@ class PointInTimeTest {
     }
 
     @Test
-    void anythingElse_isRefused() {
+    void malformedText_isRejected() {
         for (var text : new String[] {"", "soon", "25:00", "2026-13-01T10:42", "99999999999999999999", "-5"}) {
             assertEquals(
                     128,

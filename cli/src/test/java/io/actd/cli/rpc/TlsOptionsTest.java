@@ -36,7 +36,7 @@ class TlsOptionsTest {
     @TempDir
     Path directory;
 
-    private TlsOptions trust(String key) throws IOException {
+    private TlsOptions tls(String key) throws IOException {
         var certificate = Files.writeString(directory.resolve("client.crt"), CERTIFICATE);
         var file = Files.writeString(
                 directory.resolve("client.key"),
@@ -45,13 +45,13 @@ class TlsOptionsTest {
     }
 
     @Test
-    void keyOfAnotherCertificate_isRefused() throws Exception {
-        assertNotNull(trust(ITS_KEY).context());
+    void keyOfAnotherCertificate_isRejected() throws Exception {
+        assertNotNull(tls(ITS_KEY).context());
         for (var algorithm : new String[] {"EC", "RSA"}) {
             var other =
                     KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
-            var trust = trust(Base64.getMimeEncoder().encodeToString(other.getEncoded()));
-            var failure = assertThrows(CommandException.class, trust::context);
+            var tls = tls(Base64.getMimeEncoder().encodeToString(other.getEncoded()));
+            var failure = assertThrows(CommandException.class, tls::context);
             assertEquals(
                     "tls: private key does not match public key: " + directory.resolve("client.key")
                             + " does not belong to " + directory.resolve("client.crt"),

@@ -47,20 +47,20 @@ final class TrainingClient implements AutoCloseable {
     /** Like {@link #watch(String, String)}, but from revision 1. Blocks until {@code events} events have arrived. */
     void watchHistory(String key, String end, int events) throws InterruptedException {
         var missing = new AtomicInteger(events);
-        var ended = new AtomicReference<@Nullable Status>();
+        var closeStatus = new AtomicReference<@Nullable Status>();
         watch(key, end, 1, new ClientCall.Listener<>() {
             @Override
-            public void onMessage(WatchResponse answer) {
-                missing.addAndGet(-answer.getEventsCount());
+            public void onMessage(WatchResponse response) {
+                missing.addAndGet(-response.getEventsCount());
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                ended.set(status);
+                closeStatus.set(status);
             }
         });
-        deadline.await("watch catch-up", () -> missing.get() <= 0 || ended.get() != null);
-        if (missing.get() > 0) throw new IllegalStateException("watch was closed: " + ended.get());
+        deadline.await("watch catch-up", () -> missing.get() <= 0 || closeStatus.get() != null);
+        if (missing.get() > 0) throw new IllegalStateException("watch was closed: " + closeStatus.get());
     }
 
     private void watch(String key, String end, long startRevision, ClientCall.Listener<WatchResponse> listener) {
@@ -78,7 +78,7 @@ final class TrainingClient implements AutoCloseable {
     /** Adds a voting member and returns its ID. */
     long addMember(String peerUrl) throws InterruptedException {
         var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build();
-        return ask(ClusterGrpc.getMemberAddMethod(), number -> request, 1, 1)
+        return call(ClusterGrpc.getMemberAddMethod(), number -> request, 1, 1)
                 .getMember()
                 .getID();
     }
@@ -86,53 +86,53 @@ final class TrainingClient implements AutoCloseable {
     /** Asks this member, which must be the leader, to transfer leadership. */
     void moveLeader(long to) throws InterruptedException {
         var request = MoveLeaderRequest.newBuilder().setTargetID(to).build();
-        ask(MaintenanceGrpc.getMoveLeaderMethod(), number -> request, 1, 1);
+        call(MaintenanceGrpc.getMoveLeaderMethod(), number -> request, 1, 1);
     }
 
-    /** Sends {@code howMany} requests, {@code inFlight} at a time, waits for all responses and returns the last one. */
-    <Q extends Message, A extends Message> A ask(
-            MethodDescriptor<Q, A> method, IntFunction<Q> request, int howMany, int inFlight)
+    /** Sends {@code count} requests, {@code inFlight} at a time, waits for all responses and returns the last one. */
+    <Q extends Message, A extends Message> A call(
+            MethodDescriptor<Q, A> method, IntFunction<Q> request, int count, int inFlight)
             throws InterruptedException {
-        var series = new Series<>(method, request, howMany);
+        var series = new CallBatch<>(method, request, count);
         for (int i = 0; i < inFlight; i++) series.next();
         return series.await();
     }
 
-    private final class Series<Q extends Message, A extends Message> {
+    private final class CallBatch<Q extends Message, A extends Message> {
         private final MethodDescriptor<Q, A> method;
         private final IntFunction<Q> request;
-        private final int howMany;
+        private final int count;
         private final AtomicInteger sent = new AtomicInteger();
-        private final CountDownLatch answered;
-        private final AtomicReference<@Nullable A> lastAnswer = new AtomicReference<>();
+        private final CountDownLatch responses;
+        private final AtomicReference<@Nullable A> lastResponse = new AtomicReference<>();
         private volatile @Nullable Status failure;
 
-        Series(MethodDescriptor<Q, A> method, IntFunction<Q> request, int howMany) {
+        CallBatch(MethodDescriptor<Q, A> method, IntFunction<Q> request, int count) {
             this.method = method;
             this.request = request;
-            this.howMany = howMany;
-            this.answered = new CountDownLatch(howMany);
+            this.count = count;
+            this.responses = new CountDownLatch(count);
         }
 
         void next() {
             int number = sent.getAndIncrement();
-            if (number >= howMany) return;
+            if (number >= count) return;
             var call = channel.newCall(method, CallOptions.DEFAULT.withWaitForReady());
             call.start(
                     new ClientCall.Listener<>() {
                         @Override
-                        public void onMessage(A answer) {
-                            lastAnswer.set(answer);
+                        public void onMessage(A response) {
+                            lastResponse.set(response);
                         }
 
                         @Override
                         public void onClose(Status status, Metadata trailers) {
                             if (status.isOk()) {
-                                answered.countDown();
+                                responses.countDown();
                                 next();
                             } else {
                                 failure = status;
-                                while (answered.getCount() > 0) answered.countDown();
+                                while (responses.getCount() > 0) responses.countDown();
                             }
                         }
                     },
@@ -143,11 +143,11 @@ final class TrainingClient implements AutoCloseable {
         }
 
         A await() throws InterruptedException {
-            boolean inTime = answered.await(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
-            var answer = lastAnswer.get();
-            if (!inTime || failure != null || answer == null)
+            boolean inTime = responses.await(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
+            var response = lastResponse.get();
+            if (!inTime || failure != null || response == null)
                 throw new IllegalStateException(method.getFullMethodName() + " failed or timed out: " + failure);
-            return answer;
+            return response;
         }
     }
 

@@ -4,19 +4,19 @@ import java.util.function.BooleanSupplier;
 
 /** The deadline of the training run, which keeps a slow host from stalling the build. */
 final class TrainingDeadline {
-    private static final long PLAY_NANOS = 150_000_000_000L;
-    private static final long LOOK_MILLIS = 20;
+    private static final long TIMEOUT_NANOS = 150_000_000_000L;
+    private static final long POLL_INTERVAL_MILLIS = 20;
 
-    private final long endNanos = System.nanoTime() + PLAY_NANOS;
+    private final long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
 
     long nanosLeft() {
-        return Math.max(0, endNanos - System.nanoTime());
+        return Math.max(0, deadlineNanos - System.nanoTime());
     }
 
     void await(String what, BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
             if (nanosLeft() == 0) throw new IllegalStateException(what + " took too long");
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_INTERVAL_MILLIS);
         }
     }
 }

@@ -22,14 +22,14 @@ final class TrainingMember implements AutoCloseable {
     private static final long STOP_SECONDS = 120;
 
     /** The OS assigns ephemeral ports above this one, so they could be taken before a member binds them. */
-    private static final int SYSTEM_PORTS = 32_000;
+    private static final int EPHEMERAL_PORTS_START = 32_000;
 
     private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, SYSTEM_PORTS - 100));
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, EPHEMERAL_PORTS_START - 100));
 
     private final String name;
     private final String launcher;
-    private final Path work;
+    private final Path workDir;
     private final String jvmOption;
     private final TrainingDeadline deadline;
     private final int clientPort;
@@ -39,11 +39,11 @@ final class TrainingMember implements AutoCloseable {
     /**
      * @param jvmOption added to the options from the launcher and the environment
      */
-    TrainingMember(String name, String launcher, Path work, String jvmOption, TrainingDeadline deadline)
+    TrainingMember(String name, String launcher, Path workDir, String jvmOption, TrainingDeadline deadline)
             throws IOException {
         this.name = name;
         this.launcher = launcher;
-        this.work = work;
+        this.workDir = workDir;
         this.jvmOption = jvmOption;
         this.deadline = deadline;
         this.clientPort = freePort();
@@ -56,7 +56,7 @@ final class TrainingMember implements AutoCloseable {
             try (var socket = new ServerSocket(port, 0, InetAddress.getByName(HOST))) {
                 return socket.getLocalPort();
             } catch (BindException taken) {
-                if (port >= SYSTEM_PORTS) throw taken;
+                if (port >= EPHEMERAL_PORTS_START) throw taken;
             }
         }
     }
@@ -66,7 +66,7 @@ final class TrainingMember implements AutoCloseable {
     }
 
     /** Returns this member's entry in {@code --initial-cluster}. */
-    String inCluster() {
+    String initialClusterEntry() {
         return name + "=" + peerUrl();
     }
 
@@ -81,19 +81,19 @@ final class TrainingMember implements AutoCloseable {
         connection.setReadTimeout(Math.clamp(deadline.nanosLeft() / 1_000_000, 1, Integer.MAX_VALUE));
         connection.setDoOutput(!body.isEmpty());
         if (!body.isEmpty()) connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-        try (var answer = connection.getInputStream()) {
-            answer.readAllBytes();
+        try (var response = connection.getInputStream()) {
+            response.readAllBytes();
         }
     }
 
     /** Starts or restarts the process and waits until it serves clients. */
     void start(String initialCluster, String state) throws IOException, InterruptedException {
-        var log = Files.createTempFile(work, name + "-", ".log");
+        var log = Files.createTempFile(workDir, name + "-", ".log");
         var clientUrl = "http://" + HOST + ":" + clientPort;
         var command = new ProcessBuilder(
                         launcher,
                         "--name=" + name,
-                        "--data-dir=" + work.resolve(name),
+                        "--data-dir=" + workDir.resolve(name),
                         "--listen-peer-urls=" + peerUrl(),
                         "--initial-advertise-peer-urls=" + peerUrl(),
                         "--listen-client-urls=" + clientUrl,

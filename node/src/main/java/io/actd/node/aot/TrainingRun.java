@@ -22,11 +22,11 @@ public final class TrainingRun {
      * Divides the number of requests. {@code ./check} sets it, because its short-lived members do not need method
      * profiles.
      */
-    private static final int PART = Integer.parseInt(System.getenv().getOrDefault("ACTD_TRAINING_DIVISOR", "1"));
+    private static final int DIVISOR = Integer.parseInt(System.getenv().getOrDefault("ACTD_TRAINING_DIVISOR", "1"));
 
-    private static final int MANY = 40_000 / PART;
+    private static final int LONG_PHASE_REQUESTS = 40_000 / DIVISOR;
     private static final int IN_FLIGHT = 32;
-    private static final int SOME = 4_000 / PART;
+    private static final int SHORT_PHASE_REQUESTS = 4_000 / DIVISOR;
     private static final int RESUMED_WATCHES = 5;
     private static final int KEYS = 5_000;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
@@ -40,66 +40,67 @@ public final class TrainingRun {
      * @param args the launcher, a directory for data and logs, and the JVM option that creates the cache
      */
     public static void main(String[] args) throws IOException, InterruptedException {
-        Logging.begin();
+        Logging.initialize();
         var deadline = new TrainingDeadline();
-        var work = Path.of(args[1]);
-        try (var trained = new TrainingMember("m1", args[0], work, args[2], deadline);
-                var partner = new TrainingMember("m2", args[0], work, "-XX:TieredStopAtLevel=1", deadline)) {
-            play(trained, partner);
+        var workDir = Path.of(args[1]);
+        try (var trained = new TrainingMember("m1", args[0], workDir, args[2], deadline);
+                var peer = new TrainingMember("m2", args[0], workDir, "-XX:TieredStopAtLevel=1", deadline)) {
+            runWorkload(trained, peer);
         } catch (IllegalStateException | UncheckedIOException e) {
             System.err.println(e.getMessage());
             System.exit(1);
         }
     }
 
-    private static void play(TrainingMember trained, TrainingMember partner) throws IOException, InterruptedException {
-        trained.start(trained.inCluster(), "new");
-        try (var clients = trained.connect();
-                var others = partner.connect()) {
-            clients.watch("training/", "training0");
-            long trainedId = clients.ask(KVGrpc.getPutMethod(), TrainingRun::put, MANY, IN_FLIGHT)
+    private static void runWorkload(TrainingMember trained, TrainingMember peer)
+            throws IOException, InterruptedException {
+        trained.start(trained.initialClusterEntry(), "new");
+        try (var client = trained.connect();
+                var partnerClient = peer.connect()) {
+            client.watch("training/", "training0");
+            long trainedId = client.call(KVGrpc.getPutMethod(), TrainingRun::put, LONG_PHASE_REQUESTS, IN_FLIGHT)
                     .getHeader()
                     .getMemberId();
-            clients.ask(KVGrpc.getRangeMethod(), TrainingRun::range, MANY, IN_FLIGHT);
-            clients.ask(KVGrpc.getTxnMethod(), TrainingRun::txn, SOME, IN_FLIGHT);
-            clients.ask(KVGrpc.getRangeMethod(), TrainingRun::page, SOME / 4, 1);
+            client.call(KVGrpc.getRangeMethod(), TrainingRun::range, LONG_PHASE_REQUESTS, IN_FLIGHT);
+            client.call(KVGrpc.getTxnMethod(), TrainingRun::txn, SHORT_PHASE_REQUESTS, IN_FLIGHT);
+            client.call(KVGrpc.getRangeMethod(), TrainingRun::page, SHORT_PHASE_REQUESTS / 4, 1);
             for (int i = 0; i < RESUMED_WATCHES; i++) {
                 try (var late = trained.connect()) {
-                    late.watchHistory("training/", "training0", MANY);
+                    late.watchHistory("training/", "training0", LONG_PHASE_REQUESTS);
                 }
             }
-            clients.ask(KVGrpc.getRangeStreamMethod(), TrainingRun::range, SOME / 10, 1);
-            for (int i = 0; i < SOME / 4; i++) {
-                try (var brief = trained.connect()) {
-                    if (i % 2 == 0) brief.watch("json", "jsoo");
-                    brief.ask(KVGrpc.getRangeMethod(), TrainingRun::range, 1, 1);
+            client.call(KVGrpc.getRangeStreamMethod(), TrainingRun::range, SHORT_PHASE_REQUESTS / 10, 1);
+            for (int i = 0; i < SHORT_PHASE_REQUESTS / 4; i++) {
+                try (var shortLived = trained.connect()) {
+                    if (i % 2 == 0) shortLived.watch("json", "jsoo");
+                    shortLived.call(KVGrpc.getRangeMethod(), TrainingRun::range, 1, 1);
                 }
             }
-            for (int i = 0; i < MANY / 4; i++) {
-                trained.fetch(i < MANY / 8 ? "/v3/kv/put" : "/v3/kv/range", "{\"key\":\"anNvbg==\"}");
+            for (int i = 0; i < LONG_PHASE_REQUESTS / 4; i++) {
+                trained.fetch(i < LONG_PHASE_REQUESTS / 8 ? "/v3/kv/put" : "/v3/kv/range", "{\"key\":\"anNvbg==\"}");
             }
             trained.fetch("/v3/lock/lock", "{\"name\":\"bG9jaw==\"}");
             trained.fetch("/health", "");
-            askSome(clients);
+            runShortPhase(client);
 
-            long partnerId = clients.addMember(partner.peerUrl());
-            partner.start(trained.inCluster() + "," + partner.inCluster(), "existing");
-            askSome(clients);
-            clients.moveLeader(partnerId);
-            askSome(clients);
-            others.moveLeader(trainedId);
-            clients.moveLeader(partnerId);
-            partner.kill();
-            partner.start(trained.inCluster() + "," + partner.inCluster(), "existing");
-            askSome(clients);
+            long peerId = client.addMember(peer.peerUrl());
+            peer.start(trained.initialClusterEntry() + "," + peer.initialClusterEntry(), "existing");
+            runShortPhase(client);
+            client.moveLeader(peerId);
+            runShortPhase(client);
+            partnerClient.moveLeader(trainedId);
+            client.moveLeader(peerId);
+            peer.kill();
+            peer.start(trained.initialClusterEntry() + "," + peer.initialClusterEntry(), "existing");
+            runShortPhase(client);
         }
     }
 
-    private static void askSome(TrainingClient clients) throws InterruptedException {
-        clients.ask(KVGrpc.getPutMethod(), TrainingRun::put, SOME, IN_FLIGHT);
-        clients.ask(KVGrpc.getRangeMethod(), TrainingRun::range, SOME, IN_FLIGHT);
-        clients.ask(KVGrpc.getPutMethod(), TrainingRun::put, SOME / 4, 1);
-        clients.ask(KVGrpc.getRangeMethod(), TrainingRun::range, SOME / 4, 1);
+    private static void runShortPhase(TrainingClient client) throws InterruptedException {
+        client.call(KVGrpc.getPutMethod(), TrainingRun::put, SHORT_PHASE_REQUESTS, IN_FLIGHT);
+        client.call(KVGrpc.getRangeMethod(), TrainingRun::range, SHORT_PHASE_REQUESTS, IN_FLIGHT);
+        client.call(KVGrpc.getPutMethod(), TrainingRun::put, SHORT_PHASE_REQUESTS / 4, 1);
+        client.call(KVGrpc.getRangeMethod(), TrainingRun::range, SHORT_PHASE_REQUESTS / 4, 1);
     }
 
     private static PutRequest put(int number) {

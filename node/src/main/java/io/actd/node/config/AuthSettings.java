@@ -14,13 +14,12 @@ import java.util.Set;
 /**
  * Client authentication settings.
  *
- * @param simpleTokenLife the TTL of simple tokens; empty if they are disabled
+ * @param simpleTokenTtl the TTL of simple tokens; empty if they are disabled
  * @param jwt empty if JWTs are disabled
  * @param certificates whether the common name of a client certificate identifies a user
  * @param bcryptCost 4 to 31
  */
-public record AuthSettings(
-        Optional<Duration> simpleTokenLife, Optional<Jwt> jwt, boolean certificates, int bcryptCost) {
+public record AuthSettings(Optional<Duration> simpleTokenTtl, Optional<Jwt> jwt, boolean certificates, int bcryptCost) {
     private static final int DEFAULT_COST = 10;
     private static final String FLAG = "--auth-token: ";
 
@@ -31,13 +30,13 @@ public record AuthSettings(
      * @param publicKey verifies tokens; if empty, it is derived from the private key
      * @param privateKey the signing key or shared secret; if empty, this member only verifies tokens
      */
-    public record Jwt(String method, Optional<Path> publicKey, Optional<Path> privateKey, Duration life) {
-        private static final Duration DEFAULT_LIFE = Duration.ofMinutes(5);
+    public record Jwt(String method, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
+        private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
         private static final Set<String> METHODS = Set.of(
                 "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256", "HS384",
                 "HS512", "EdDSA");
 
-        private boolean byMac() {
+        private boolean isHmac() {
             return method.startsWith("HS");
         }
 
@@ -48,8 +47,8 @@ public record AuthSettings(
                 throw new ConfigException(FLAG + "sign-method must be one of "
                         + String.join(", ", METHODS.stream().sorted().toList()) + ", not \"" + method + "\"");
             }
-            var jwt = new Jwt(method, path(options, "pub-key"), path(options, "priv-key"), life(options));
-            if (jwt.byMac() && jwt.privateKey.isEmpty()) {
+            var jwt = new Jwt(method, path(options, "pub-key"), path(options, "priv-key"), ttl(options));
+            if (jwt.isHmac() && jwt.privateKey.isEmpty()) {
                 throw new ConfigException(FLAG + method + " needs the file of a secret as priv-key");
             }
             if (jwt.publicKey.isEmpty() && jwt.privateKey.isEmpty()) {
@@ -61,10 +60,10 @@ public record AuthSettings(
         private static Map<String, String> options(String text) throws ConfigException {
             var options = new HashMap<String, String>();
             for (var option : text.split(",", -1)) {
-                var pair = option.split("=", 2);
+                var nameAndValue = option.split("=", 2);
                 boolean known =
-                        Set.of("sign-method", "pub-key", "priv-key", "ttl").contains(pair[0]);
-                if (pair.length != 2 || !known || options.put(pair[0], pair[1]) != null) {
+                        Set.of("sign-method", "pub-key", "priv-key", "ttl").contains(nameAndValue[0]);
+                if (nameAndValue.length != 2 || !known || options.put(nameAndValue[0], nameAndValue[1]) != null) {
                     throw new ConfigException(
                             FLAG + "expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"" + option
                                     + "\" is unknown or repeated");
@@ -79,12 +78,12 @@ public record AuthSettings(
                     .map(Path::of);
         }
 
-        private static Duration life(Map<String, String> options) throws ConfigException {
+        private static Duration ttl(Map<String, String> options) throws ConfigException {
             var text = options.get("ttl");
-            if (text == null) return DEFAULT_LIFE;
+            if (text == null) return DEFAULT_TTL;
             try {
-                var life = GoDuration.parse(text);
-                if (life.compareTo(Duration.ZERO) > 0) return life;
+                var ttl = GoDuration.parse(text);
+                if (ttl.compareTo(Duration.ZERO) > 0) return ttl;
             } catch (BadValueException e) {
                 throw new ConfigException(FLAG + "ttl: " + e.getMessage());
             }

@@ -35,29 +35,29 @@ public final class ConfigValidator {
      * @throws ConfigException for the first rule that is violated
      */
     public static void check(FlagValues settings) throws ConfigException {
-        var rules = new ConfigValidator(settings);
-        rules.advertisedWithListening();
-        rules.bindable();
-        rules.advertisable();
-        rules.oneWayToBootstrap();
-        rules.raftClocks();
+        var validator = new ConfigValidator(settings);
+        validator.checkAdvertisedClientUrls();
+        validator.checkListenUrls();
+        validator.checkAdvertiseUrls();
+        validator.checkBootstrapMethod();
+        validator.checkRaftTiming();
         CompactionRetention.check(settings);
-        rules.tlsVersions();
-        rules.certificates();
-        rules.tlsFiles();
+        validator.checkTlsVersions();
+        validator.checkCertificates();
+        validator.checkTlsFiles();
         AuthSettings.of(settings);
-        rules.separateHttp();
-        rules.tracing();
-        rules.hashCheckTime();
-        rules.gates();
-        rules.limits();
-        rules.supported();
-        rules.warnOfPlainUrls();
-        rules.warn();
+        validator.checkHttpUrls();
+        validator.checkTracing();
+        validator.checkCompactHashInterval();
+        validator.checkFeatureGates();
+        validator.checkLimits();
+        validator.checkSupported();
+        validator.warnAboutPlaintextUrls();
+        validator.warnAboutValues();
     }
 
     /** V3. */
-    private void advertisedWithListening() throws ConfigException {
+    private void checkAdvertisedClientUrls() throws ConfigException {
         if (settings.isSet("listen-client-urls") && !settings.isSet("advertise-client-urls")) {
             throw new ConfigException(
                     "--advertise-client-urls is required when --listen-client-urls is set explicitly");
@@ -65,7 +65,7 @@ public final class ConfigValidator {
     }
 
     /** V2. */
-    private void bindable() throws ConfigException {
+    private void checkListenUrls() throws ConfigException {
         for (var flag : List.of(
                 "listen-peer-urls",
                 "listen-client-urls",
@@ -81,14 +81,14 @@ public final class ConfigValidator {
     }
 
     /** V16. */
-    private void advertisable() throws ConfigException {
-        advertisable("initial-advertise-peer-urls", "must be \"host:port\"");
-        advertisable(
+    private void checkAdvertiseUrls() throws ConfigException {
+        checkAdvertiseUrls("initial-advertise-peer-urls", "must be \"host:port\"");
+        checkAdvertiseUrls(
                 "advertise-client-urls",
                 "must be in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"");
     }
 
-    private void advertisable(String flag, String form) throws ConfigException {
+    private void checkAdvertiseUrls(String flag, String form) throws ConfigException {
         for (var url : settings.urls(flag)) {
             if (url.host().isEmpty()) {
                 throw new ConfigException("--" + flag + " \"" + settings.text(flag) + "\" " + form
@@ -98,7 +98,7 @@ public final class ConfigValidator {
     }
 
     /** V4, V5. */
-    private void oneWayToBootstrap() throws ConfigException {
+    private void checkBootstrapMethod() throws ConfigException {
         var ways = Stream.of("initial-cluster", "discovery-endpoints", "discovery-srv")
                 .filter(flag -> settings.isSet(flag) && !settings.text(flag).isEmpty())
                 .count();
@@ -113,7 +113,7 @@ public final class ConfigValidator {
     }
 
     /** V7, V8, V9. */
-    private void raftClocks() throws ConfigException {
+    private void checkRaftTiming() throws ConfigException {
         for (var flag : List.of("heartbeat-interval", "election-timeout")) {
             if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0ms)");
         }
@@ -130,7 +130,7 @@ public final class ConfigValidator {
     }
 
     /** V12. */
-    private void tlsVersions() throws ConfigException {
+    private void checkTlsVersions() throws ConfigException {
         var min = settings.text("tls-min-version");
         var max = settings.text("tls-max-version");
         for (var version : List.of(min, max)) {
@@ -153,7 +153,7 @@ public final class ConfigValidator {
     }
 
     /** V14. */
-    private void certificates() throws ConfigException {
+    private void checkCertificates() throws ConfigException {
         var complete = !settings.text("cert-file").isEmpty()
                 && !settings.text("key-file").isEmpty();
         if (complete || settings.bool("auto-tls")) return;
@@ -174,7 +174,7 @@ public final class ConfigValidator {
     }
 
     /** Certificates and keys must be given in pairs (spec OP-114). */
-    private void tlsFiles() throws ConfigException {
+    private void checkTlsFiles() throws ConfigException {
         for (var side : List.of("", "client-", "peer-", "peer-client-")) {
             var key = settings.text(side + "key-file");
             var certificate = settings.text(side + "cert-file");
@@ -197,7 +197,7 @@ public final class ConfigValidator {
     }
 
     /** V15. */
-    private void separateHttp() throws ConfigException {
+    private void checkHttpUrls() throws ConfigException {
         var grpc = settings.urls("listen-client-urls").stream().map(Url::text).toList();
         for (var url : settings.urls("listen-client-http-urls")) {
             if (grpc.contains(url.text())) {
@@ -208,7 +208,7 @@ public final class ConfigValidator {
     }
 
     /** V19. */
-    private void tracing() throws ConfigException {
+    private void checkTracing() throws ConfigException {
         var rate = settings.number("distributed-tracing-sampling-rate");
         if (settings.bool("enable-distributed-tracing") && (rate < 0 || rate > 1_000_000)) {
             throw new ConfigException("distributed tracing configurition is not valid: " + "(sampling rate " + rate
@@ -217,7 +217,7 @@ public final class ConfigValidator {
     }
 
     /** V21. */
-    private void hashCheckTime() throws ConfigException {
+    private void checkCompactHashInterval() throws ConfigException {
         var time = settings.duration("compact-hash-check-time");
         if (time.isZero() || time.isNegative()) {
             throw new ConfigException("--compact-hash-check-time must be >0 (set to " + GoDuration.format(time) + ")");
@@ -225,7 +225,7 @@ public final class ConfigValidator {
     }
 
     /** Spec operations.md §3. */
-    private void gates() throws ConfigException {
+    private void checkFeatureGates() throws ConfigException {
         var gates = settings.gates();
         var persist = gates.getOrDefault(FeatureGate.LeaseCheckpointPersist, false);
         var checkpoint = gates.getOrDefault(FeatureGate.LeaseCheckpoint, false);
@@ -240,7 +240,7 @@ public final class ConfigValidator {
     }
 
     /** Not checked by etcd: limits that would reject every request, or admit requests too large to send to a peer. */
-    private void limits() throws ConfigException {
+    private void checkLimits() throws ConfigException {
         for (var flag : List.of("max-txn-ops", "max-request-bytes", "snapshot-count")) {
             if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0)");
         }
@@ -252,9 +252,9 @@ public final class ConfigValidator {
     }
 
     /** Not checked by etcd: a setting that changes behaviour is honoured or rejected, never silently ignored. */
-    private void supported() throws ConfigException {
-        for (var flag : settings.changed()) {
-            if (flag.standing() == Flag.Standing.REJECTED) {
+    private void checkSupported() throws ConfigException {
+        for (var flag : settings.changedFlags()) {
+            if (flag.support() == Flag.Support.REJECTED) {
                 throw new ConfigException("--" + flag.name() + " is not supported yet");
             }
         }
@@ -266,7 +266,7 @@ public final class ConfigValidator {
         }
     }
 
-    private void warnOfPlainUrls() throws ConfigException {
+    private void warnAboutPlaintextUrls() throws ConfigException {
         for (var url : settings.urls("listen-client-urls")) {
             if (url.secure()) continue;
             if (settings.isSet("cert-file") || settings.isSet("key-file")) {
@@ -285,7 +285,7 @@ public final class ConfigValidator {
     }
 
     /** V20 and the thresholds of spec operations.md §2.1. */
-    private void warn() {
+    private void warnAboutValues() {
         if (settings.text("name").equals("default")) {
             log.atWarn()
                     .addKeyValue("name", "default")
@@ -312,7 +312,7 @@ public final class ConfigValidator {
                     .addKeyValue("max-request-size", BIG_REQUEST_BYTES)
                     .log("exceeded recommended request limit");
         }
-        for (var old : settings.oldNames()) {
+        for (var old : settings.deprecatedNames()) {
             log.atWarn().addKeyValue("flag", "--" + old).log("this flag is deprecated, see --help");
         }
     }

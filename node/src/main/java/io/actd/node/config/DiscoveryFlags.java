@@ -21,16 +21,16 @@ public record DiscoveryFlags(
         Duration keepaliveTime,
         Duration keepaliveTimeout,
         boolean secure,
-        boolean anyCertificate,
+        boolean skipVerify,
         Optional<File> certificate,
         Optional<File> key,
-        Optional<File> authority,
+        Optional<File> caFile,
         Optional<String> user,
         String password) {
     static Optional<DiscoveryFlags> of(FlagValues settings) {
         if (settings.text("discovery-endpoints").isEmpty()) return Optional.empty();
         var certificate = settings.optional("discovery-cert").map(File::new);
-        var authority = settings.optional("discovery-cacert").map(File::new);
+        var caFile = settings.optional("discovery-cacert").map(File::new);
         return Optional.of(new DiscoveryFlags(
                 settings.text("discovery-token"),
                 settings.list("discovery-endpoints"),
@@ -38,11 +38,11 @@ public record DiscoveryFlags(
                 settings.duration("discovery-request-timeout"),
                 settings.duration("discovery-keepalive-time"),
                 settings.duration("discovery-keepalive-timeout"),
-                !settings.bool("discovery-insecure-transport") || certificate.isPresent() || authority.isPresent(),
+                !settings.bool("discovery-insecure-transport") || certificate.isPresent() || caFile.isPresent(),
                 settings.bool("discovery-insecure-skip-tls-verify"),
                 certificate,
                 settings.optional("discovery-key").map(File::new),
-                authority,
+                caFile,
                 settings.optional("discovery-user"),
                 settings.text("discovery-password")));
     }

@@ -19,7 +19,7 @@ final class Hosts {
     }
 
     /** Returns the URLs with host names replaced by addresses. Unix URLs are unchanged. */
-    static Set<String> resolved(Collection<Url> urls) throws UnknownHostException {
+    static Set<String> resolve(Collection<Url> urls) throws UnknownHostException {
         var resolved = new TreeSet<String>();
         for (var url : urls) {
             resolved.add(
@@ -31,8 +31,8 @@ final class Hosts {
         return resolved;
     }
 
-    /** Like {@link #resolved}, for unparsed URLs. A malformed URL counts as an unknown host. */
-    static Set<String> resolvedTexts(Collection<String> texts) throws UnknownHostException {
+    /** Like {@link #resolve}, for unparsed URLs. A malformed URL counts as an unknown host. */
+    static Set<String> resolveAll(Collection<String> texts) throws UnknownHostException {
         var urls = new ArrayList<Url>();
         for (var text : texts) {
             try {
@@ -41,6 +41,6 @@ final class Hosts {
                 throw new UnknownHostException(text);
             }
         }
-        return resolved(urls);
+        return resolve(urls);
     }
 }

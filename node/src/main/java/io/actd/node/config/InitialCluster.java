@@ -24,7 +24,7 @@ public final class InitialCluster {
 
     private InitialCluster(NodeConfig config) {
         this.config = config;
-        this.urlsByName = config.founding().initialCluster();
+        this.urlsByName = config.bootstrap().initialCluster();
     }
 
     /**
@@ -47,7 +47,7 @@ public final class InitialCluster {
         }
         checkDuplicates();
         // A joining member's URLs are those it was added with, whatever it advertises now.
-        if (!config.founding().existing()) checkAdvertised(own);
+        if (!config.bootstrap().existing()) checkAdvertised(own);
     }
 
     private void checkDuplicates() throws ConfigException {
@@ -60,22 +60,22 @@ public final class InitialCluster {
     }
 
     private void checkAdvertised(List<Url> own) throws ConfigException {
-        var advertised = config.places().advertisedPeers();
+        var advertised = config.urls().advertisedPeers();
         if (new HashSet<>(MemberIdentity.texts(own)).equals(new HashSet<>(MemberIdentity.texts(advertised)))) return;
         try {
-            var inCluster = Hosts.resolved(own);
-            var told = Hosts.resolved(advertised);
-            if (inCluster.equals(told)) return;
+            var inCluster = Hosts.resolve(own);
+            var advertisedAddresses = Hosts.resolve(advertised);
+            if (inCluster.equals(advertisedAddresses)) return;
             var missing = new HashSet<>(inCluster);
-            missing.removeAll(told);
-            var toldText = String.join(",", MemberIdentity.texts(advertised));
+            missing.removeAll(advertisedAddresses);
+            var advertisedText = String.join(",", MemberIdentity.texts(advertised));
             var ownText = own.stream().map(u -> config.name() + "=" + u).collect(Collectors.joining(","));
             throw new ConfigException(
                     missing.isEmpty()
-                            ? "--initial-advertise-peer-urls has " + toldText + " but missing from --initial-cluster="
-                                    + ownText
+                            ? "--initial-advertise-peer-urls has " + advertisedText
+                                    + " but missing from --initial-cluster=" + ownText
                             : "--initial-cluster has " + ownText + " but missing from --initial-advertise-peer-urls="
-                                    + toldText);
+                                    + advertisedText);
         } catch (UnknownHostException e) {
             throw new ConfigException("failed to resolve " + e.getMessage() + " to match --initial-cluster");
         }
@@ -90,21 +90,21 @@ public final class InitialCluster {
      */
     public static void checkRestored(NodeConfig config, MarkerFile.Members restored) throws ConfigException {
         var flags = new InitialCluster(config);
-        if (flags.urlsByName.size() < 2 || config.founding().forceNew()) return;
-        var own = flags.urlsByName.getOrDefault(config.name(), config.places().advertisedPeers());
-        boolean same = samePlaces(restored.ownUrls(), own)
+        if (flags.urlsByName.size() < 2 || config.bootstrap().forceNew()) return;
+        var own = flags.urlsByName.getOrDefault(config.name(), config.urls().advertisedPeers());
+        boolean same = isSameAddresses(restored.ownUrls(), own)
                 && flags.urlsByName.values().stream().allMatch(given -> restored.peerUrls().values().stream()
-                        .anyMatch(urls -> samePlaces(urls, given)));
+                        .anyMatch(urls -> isSameAddresses(urls, given)));
         if (same) return;
         throw new ConfigException(config.dataDir() + " was restored as member " + restored.self() + " of the cluster "
                 + restored.initialCluster() + ", but the flags start member " + config.name() + " of " + flags
                 + ". Restore again into an empty directory with --name=" + config.name() + " --initial-cluster=" + flags
                 + " --initial-advertise-peer-urls=" + String.join(",", MemberIdentity.texts(own))
-                + " --initial-cluster-token=" + config.founding().token());
+                + " --initial-cluster-token=" + config.bootstrap().token());
     }
 
     /** Returns the peer URLs of each other member, sorted. */
-    public List<List<String>> others() {
+    public List<List<String>> peerUrls() {
         return urlsByName.entrySet().stream()
                 .filter(member -> !member.getKey().equals(config.name()))
                 .map(member ->
@@ -114,40 +114,40 @@ public final class InitialCluster {
     }
 
     /** Returns whether {@code --initial-cluster-state} is {@code existing}. */
-    public boolean isToJoin() {
-        return config.founding().existing();
+    public boolean isExisting() {
+        return config.bootstrap().existing();
     }
 
     /** Returns whether a member that lost its disk may rejoin without operator action. */
     public boolean replacesLostDisks() {
-        return config.founding().replaceLostDisks();
+        return config.bootstrap().replaceLostDisks();
     }
 
     /** Returns this member's identity as an initial member. All initial members compute the same IDs (spec OP-38). */
-    public MemberIdentity founded() {
-        var all = founders();
+    public MemberIdentity bootstrapIdentity() {
+        var all = initialMembers();
         var own = all.stream()
                 .filter(member -> member.getName().equals(config.name()))
                 .findFirst()
                 .orElseThrow();
         var self = own.toBuilder()
-                .addAllClientURLs(MemberIdentity.texts(config.places().advertisedClients()))
+                .addAllClientURLs(MemberIdentity.texts(config.urls().advertisedClients()))
                 .build();
-        var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
+        var start = config.bootstrap().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
         return new MemberIdentity(
                 self, MemberIds.cluster(all.stream().map(Member::getID).toList()), start, all);
     }
 
-    private List<Member> founders() {
+    private List<Member> initialMembers() {
         return urlsByName.entrySet().stream()
-                .map(member -> founder(member.getKey(), MemberIdentity.texts(member.getValue())))
+                .map(member -> initialMember(member.getKey(), MemberIdentity.texts(member.getValue())))
                 .sorted((a, b) -> Long.compareUnsigned(a.getID(), b.getID()))
                 .toList();
     }
 
-    private Member founder(String name, List<String> peerUrls) {
+    private Member initialMember(String name, List<String> peerUrls) {
         return Member.newBuilder()
-                .setID(MemberIds.initial(peerUrls, config.founding().token()))
+                .setID(MemberIds.initial(peerUrls, config.bootstrap().token()))
                 .setName(name)
                 .addAllPeerURLs(peerUrls.stream().sorted().toList())
                 .build();
@@ -159,7 +159,7 @@ public final class InitialCluster {
      *
      * @throws ConfigException if the cluster's members differ from {@code --initial-cluster}, or too many are learners
      */
-    public MemberIdentity joined(ClusterDescription running) throws ConfigException {
+    public MemberIdentity joinIdentity(ClusterDescription running) throws ConfigException {
         if (running.members().size() != urlsByName.size()) {
             throw new ConfigException("error validating peerURLs " + running + ": member count is unequal");
         }
@@ -180,7 +180,7 @@ public final class InitialCluster {
             throw new ConfigException("membership: too many learner members in cluster");
         }
         if (own == null) throw new IllegalStateException("as many members as names, all matched, but none is this one");
-        return joined(running, own);
+        return joinIdentity(running, own);
     }
 
     /**
@@ -190,13 +190,13 @@ public final class InitialCluster {
     public @Nullable Member self(ClusterDescription running) {
         var own = urlsByName.getOrDefault(config.name(), List.of());
         return running.members().stream()
-                .filter(member -> samePlaces(member.getPeerURLsList(), own))
+                .filter(member -> isSameAddresses(member.getPeerURLsList(), own))
                 .findFirst()
                 .orElse(null);
     }
 
     /** Returns the identity with which this process joins as {@code member}, with an empty log. */
-    public MemberIdentity joined(ClusterDescription running, Member member) {
+    public MemberIdentity joinIdentity(ClusterDescription running, Member member) {
         return new MemberIdentity(
                 MemberIdentity.self(config, member.getID()), running.id(), Start.JOIN, List.copyOf(running.members()));
     }
@@ -204,15 +204,15 @@ public final class InitialCluster {
     private static Map.@Nullable Entry<String, List<Url>> match(
             Member member, List<Map.Entry<String, List<Url>>> candidates) {
         for (var candidate : candidates) {
-            if (samePlaces(member.getPeerURLsList(), candidate.getValue())) return candidate;
+            if (isSameAddresses(member.getPeerURLsList(), candidate.getValue())) return candidate;
         }
         return null;
     }
 
-    private static boolean samePlaces(Collection<String> peerUrls, List<Url> given) {
+    private static boolean isSameAddresses(Collection<String> peerUrls, List<Url> given) {
         if (new HashSet<>(peerUrls).equals(new HashSet<>(MemberIdentity.texts(given)))) return true;
         try {
-            return Hosts.resolvedTexts(peerUrls).equals(Hosts.resolved(given));
+            return Hosts.resolveAll(peerUrls).equals(Hosts.resolve(given));
         } catch (UnknownHostException e) {
             return false;
         }

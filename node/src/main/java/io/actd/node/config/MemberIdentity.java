@@ -10,15 +10,15 @@ import java.util.List;
  * The identity of this member and, if it has no WAL yet, the membership it starts with (spec OP-32, OP-38).
  *
  * @param self this member's ID, name, peer URLs and advertised client URLs
- * @param all the starting membership; empty on a restart
+ * @param members the starting membership; empty on a restart
  */
-public record MemberIdentity(Member self, long clusterId, Start start, List<Member> all) {
+public record MemberIdentity(Member self, long clusterId, Start start, List<Member> members) {
     /**
      * Returns the identity on a restart: the IDs come from the WAL, and the initial-* flags are ignored (spec OP-32,
      * OP-37).
      */
-    public static MemberIdentity restarted(NodeConfig config, long memberId, long clusterId) {
-        var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
+    public static MemberIdentity forRestart(NodeConfig config, long memberId, long clusterId) {
+        var start = config.bootstrap().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
         return new MemberIdentity(self(config, memberId), clusterId, start, List.of());
     }
 
@@ -26,8 +26,8 @@ public record MemberIdentity(Member self, long clusterId, Start start, List<Memb
         return Member.newBuilder()
                 .setID(memberId)
                 .setName(config.name())
-                .addAllPeerURLs(texts(config.places().advertisedPeers()))
-                .addAllClientURLs(texts(config.places().advertisedClients()))
+                .addAllPeerURLs(texts(config.urls().advertisedPeers()))
+                .addAllClientURLs(texts(config.urls().advertisedClients()))
                 .build();
     }
 

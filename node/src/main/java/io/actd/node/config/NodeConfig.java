@@ -32,14 +32,14 @@ public record NodeConfig(
         String name,
         Path dataDir,
         Path walDir,
-        Places places,
-        Founding founding,
+        Urls urls,
+        Bootstrap bootstrap,
         Reconfiguration reconfiguration,
-        Timing timing,
-        History history,
+        Raft raft,
+        Storage storage,
         Limits limits,
         Security security,
-        AuthSettings logins,
+        AuthSettings auth,
         Optional<AuditSettings> audit,
         Warnings warnings,
         Map<FeatureGate, Boolean> gates,
@@ -51,7 +51,7 @@ public record NodeConfig(
      *
      * @param http for non-gRPC clients; if empty, {@code clients} serves them too
      */
-    public record Places(
+    public record Urls(
             List<Url> peers,
             List<Url> clients,
             List<Url> http,
@@ -69,7 +69,7 @@ public record NodeConfig(
      * @param replaceLostDisks whether a member that lost its disk rejoins automatically
      * @param discovery the discovery cluster; empty if {@code initialCluster} lists all initial members
      */
-    public record Founding(
+    public record Bootstrap(
             Map<String, List<Url>> initialCluster,
             String token,
             boolean existing,
@@ -80,9 +80,9 @@ public record NodeConfig(
     /**
      * Raft timing and election settings.
      *
-     * @param headStart {@code --initial-election-tick-advance}
+     * @param initialTickAdvance {@code --initial-election-tick-advance}
      */
-    public record Timing(Duration heartbeat, Duration electionTimeout, boolean preVote, boolean headStart) {}
+    public record Raft(Duration heartbeat, Duration electionTimeout, boolean preVote, boolean initialTickAdvance) {}
 
     /**
      * Storage, retention and compaction settings.
@@ -92,13 +92,13 @@ public record NodeConfig(
      * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a
      *     new store
      */
-    public record History(
+    public record Storage(
             long snapshotCount,
             long catchupEntries,
             int maxWals,
             long quotaBytes,
             long diskReserveBytes,
-            int compactionBatchRows,
+            int compactionBatchLimit,
             Duration compactionPause,
             AutoCompaction autoCompaction,
             Optional<StorageEngine> backend) {}
@@ -125,9 +125,9 @@ public record NodeConfig(
     /**
      * TLS settings for clients and peers.
      *
-     * @param anyPeerHost accept a peer's certificate regardless of the hosts it names
+     * @param skipPeerHostCheck accept a peer's certificate regardless of the hosts it names
      */
-    public record Security(TlsSettings clients, TlsSettings peers, int selfSignedYears, boolean anyPeerHost) {}
+    public record Security(TlsSettings clients, TlsSettings peers, int selfSignedYears, boolean skipPeerHostCheck) {}
 
     /**
      * Durations above which an operation is logged as slow (spec OP-105).
@@ -137,20 +137,20 @@ public record NodeConfig(
      */
     public record Warnings(Duration apply, Duration unaryRequest) {}
 
-    private static final Duration LEASE_CHECKPOINTS = Duration.ofMinutes(5);
+    private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
     private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
-    private static final int DEFAULT_BATCH_ROWS = 1000;
-    private static final Duration DEFAULT_PAUSE = Duration.ofMillis(10);
-    private static final Duration DEFAULT_PROGRESS = Duration.ofMinutes(10);
+    private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1000;
+    private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
+    private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     /** Returns how often the remaining TTLs of leases are replicated (spec L-7); zero if checkpoints are disabled. */
-    public Duration leaseCheckpoints() {
-        return gates.getOrDefault(FeatureGate.LeaseCheckpoint, false) ? LEASE_CHECKPOINTS : Duration.ZERO;
+    public Duration leaseCheckpointInterval() {
+        return gates.getOrDefault(FeatureGate.LeaseCheckpoint, false) ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO;
     }
 
     /** Returns a copy with the initial members that discovery found. */
-    public NodeConfig withFounders(Map<String, List<Url>> founders) {
-        return with(founders, founding.existing());
+    public NodeConfig withInitialMembers(Map<String, List<Url>> initialMembers) {
+        return with(initialMembers, bootstrap.existing());
     }
 
     /** Returns a copy that joins an existing cluster of these members. */
@@ -158,26 +158,26 @@ public record NodeConfig(
         return with(members, true);
     }
 
-    private NodeConfig with(Map<String, List<Url>> founders, boolean existing) {
-        var found = new Founding(
-                founders,
-                founding.token(),
+    private NodeConfig with(Map<String, List<Url>> initialMembers, boolean existing) {
+        var updated = new Bootstrap(
+                initialMembers,
+                bootstrap.token(),
                 existing,
-                founding.forceNew(),
-                founding.replaceLostDisks(),
+                bootstrap.forceNew(),
+                bootstrap.replaceLostDisks(),
                 Optional.empty());
         return new NodeConfig(
                 name,
                 dataDir,
                 walDir,
-                places,
-                found,
+                urls,
+                updated,
                 reconfiguration,
-                timing,
-                history,
+                raft,
+                storage,
                 limits,
                 security,
-                logins,
+                auth,
                 audit,
                 warnings,
                 gates,
@@ -201,7 +201,7 @@ public record NodeConfig(
                 name,
                 dataDir,
                 walDir,
-                new Places(
+                new Urls(
                         settings.urls("listen-peer-urls"),
                         settings.urls("listen-client-urls"),
                         settings.urls("listen-client-http-urls"),
@@ -209,14 +209,14 @@ public record NodeConfig(
                         settings.urls("listen-management-urls"),
                         settings.urls("initial-advertise-peer-urls"),
                         settings.urls("advertise-client-urls")),
-                founding(settings, name, walDir),
+                bootstrap(settings, name, walDir),
                 new Reconfiguration(settings.bool("strict-reconfig-check"), clamp(settings.number("max-learners"))),
-                new Timing(
+                new Raft(
                         Duration.ofMillis(settings.number("heartbeat-interval")),
                         Duration.ofMillis(settings.number("election-timeout")),
                         settings.bool("pre-vote"),
                         settings.bool("initial-election-tick-advance")),
-                history(settings),
+                storage(settings),
                 limits(settings),
                 TlsFlags.read(settings),
                 AuthSettings.of(settings),
@@ -241,10 +241,10 @@ public record NodeConfig(
     }
 
     /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
-    private static Founding founding(FlagValues settings, String name, Path walDir) throws ConfigException {
+    private static Bootstrap bootstrap(FlagValues settings, String name, Path walDir) throws ConfigException {
         var discovery = DiscoveryFlags.of(settings);
-        return new Founding(
-                founders(settings, name, walDir),
+        return new Bootstrap(
+                initialMembers(settings, name, walDir),
                 settings.text(discovery.isPresent() ? "discovery-token" : "initial-cluster-token"),
                 settings.text("initial-cluster-state").equals("existing"),
                 settings.bool("force-new-cluster"),
@@ -252,14 +252,14 @@ public record NodeConfig(
                 discovery);
     }
 
-    private static Map<String, List<Url>> founders(FlagValues settings, String name, Path walDir)
+    private static Map<String, List<Url>> initialMembers(FlagValues settings, String name, Path walDir)
             throws ConfigException {
         if (settings.isSet("initial-cluster")) return settings.urlMap("initial-cluster");
         var own = settings.urls("initial-advertise-peer-urls");
         var domain = settings.text("discovery-srv");
         // A member that has a WAL restarts without DNS.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
-        return SrvRecords.founders(
+        return SrvRecords.initialMembers(
                 System.getProperty("java.naming.provider.url", "dns:"),
                 domain,
                 settings.text("discovery-srv-name"),
@@ -273,11 +273,11 @@ public record NodeConfig(
      * @throws IllegalArgumentException if a flag is unknown or its value is invalid
      */
     public static NodeConfig parse(Map<String, String> flags) {
-        List<String> words = flags.entrySet().stream()
+        List<String> args = flags.entrySet().stream()
                 .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
                 .toList();
         try {
-            var settings = CommandLine.parse(FlagTable.load(), words);
+            var settings = CommandLine.parse(FlagTable.load(), args);
             ConfigValidator.check(settings);
             return of(settings);
         } catch (UsageException | ConfigException e) {
@@ -285,18 +285,18 @@ public record NodeConfig(
         }
     }
 
-    private static History history(FlagValues settings) {
+    private static Storage storage(FlagValues settings) {
         var quota = settings.number("quota-backend-bytes");
-        return new History(
+        return new Storage(
                 settings.number("snapshot-count"),
                 settings.number("snapshot-catchup-entries"),
                 clamp(settings.number("max-wals")),
                 quota == 0 ? DEFAULT_QUOTA_BYTES : Math.max(quota, -1),
                 settings.number("disk-reserve-bytes"),
                 settings.number("compaction-batch-limit") <= 0
-                        ? DEFAULT_BATCH_ROWS
+                        ? DEFAULT_COMPACTION_BATCH_LIMIT
                         : clamp(settings.number("compaction-batch-limit")),
-                orDefault(settings.duration("compaction-sleep-interval"), DEFAULT_PAUSE),
+                orDefault(settings.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE),
                 CompactionRetention.of(settings),
                 settings.text("backend").equals("auto")
                         ? Optional.empty()
@@ -312,15 +312,15 @@ public record NodeConfig(
                 clamp(settings.number("max-connections-per-address")),
                 settings.duration("grpc-keepalive-interval"),
                 settings.duration("grpc-keepalive-timeout"),
-                orDefault(settings.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS),
+                orDefault(settings.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),
                 settings.bool("learner-linearizable-reads"),
                 settings.bool("enable-grpc-gateway"),
                 Set.copyOf(settings.list("cors")),
                 Set.copyOf(settings.list("host-whitelist")));
     }
 
-    private static Duration orDefault(Duration given, Duration byDefault) {
-        return given.isZero() || given.isNegative() ? byDefault : given;
+    private static Duration orDefault(Duration given, Duration defaultValue) {
+        return given.isZero() || given.isNegative() ? defaultValue : given;
     }
 
     private static int clamp(long value) {

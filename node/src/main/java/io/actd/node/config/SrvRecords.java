@@ -40,41 +40,42 @@ final class SrvRecords {
      *
      * @param servers {@code dns:} for the system's resolvers, or {@code dns://host:port}
      * @param suffix the suffix of the service name, or empty
-     * @param own this member's peer URLs
+     * @param ownUrls this member's peer URLs
      */
-    static Map<String, List<Url>> founders(String servers, String domain, String suffix, String name, List<Url> own)
-            throws ConfigException {
+    static Map<String, List<Url>> initialMembers(
+            String servers, String domain, String suffix, String name, List<Url> ownUrls) throws ConfigException {
         var service = suffix.isEmpty() ? "" : "-" + suffix;
         var urls = new ArrayList<Url>();
         var failures = new ArrayList<String>();
         for (var scheme : List.of("https", "http")) {
-            var question = "_etcd-server" + (scheme.equals("https") ? "-ssl" : "") + service + "._tcp." + domain;
+            var queryName = "_etcd-server" + (scheme.equals("https") ? "-ssl" : "") + service + "._tcp." + domain;
             try {
-                urls.addAll(new SrvRecords(servers).urls(question, scheme));
+                urls.addAll(new SrvRecords(servers).urls(queryName, scheme));
             } catch (NamingException | BadValueException e) {
-                failures.add(question + ": " + e.getMessage());
+                failures.add(queryName + ": " + e.getMessage());
             }
         }
         if (urls.isEmpty()) {
             throw new ConfigException("error querying DNS SRV records: " + String.join("; ", failures));
         }
-        var places = own.stream().flatMap(SrvRecords::places).collect(Collectors.toSet());
-        var founders = new LinkedHashMap<String, List<Url>>();
+        var ownAddresses = ownUrls.stream().flatMap(SrvRecords::addresses).collect(Collectors.toSet());
+        var initialMembers = new LinkedHashMap<String, List<Url>>();
         int others = 0;
         for (var url : urls) {
-            boolean isOwn = !Collections.disjoint(places, places(url).collect(Collectors.toSet()));
-            founders.computeIfAbsent(isOwn ? name : Integer.toString(others++), any -> new ArrayList<>())
+            boolean isOwn = !Collections.disjoint(ownAddresses, addresses(url).collect(Collectors.toSet()));
+            initialMembers
+                    .computeIfAbsent(isOwn ? name : Integer.toString(others++), any -> new ArrayList<>())
                     .add(url);
         }
-        if (!founders.containsKey(name)) {
+        if (!initialMembers.containsKey(name)) {
             throw new ConfigException("cannot find local etcd member \"" + name + "\" in SRV records");
         }
-        return founders;
+        return initialMembers;
     }
 
     /** A record is {@code priority weight port host.}. */
-    private List<Url> urls(String question, String scheme) throws NamingException, BadValueException {
-        var records = dns.getAttributes(question, new String[] {"SRV"}).get("SRV");
+    private List<Url> urls(String queryName, String scheme) throws NamingException, BadValueException {
+        var records = dns.getAttributes(queryName, new String[] {"SRV"}).get("SRV");
         var texts = new ArrayList<String>();
         for (int i = 0; records != null && i < records.size(); i++) {
             var parts = records.get(i).toString().split(" ");
@@ -86,7 +87,7 @@ final class SrvRecords {
         return urls;
     }
 
-    private static Stream<Object> places(Url url) {
+    private static Stream<Object> addresses(Url url) {
         try {
             return Stream.of(InetAddress.getAllByName(url.host()))
                     .map(address -> new InetSocketAddress(address, url.portNumber()));

@@ -8,9 +8,9 @@ import java.util.Optional;
  *
  * @param address {@code host:port} of an OpenTelemetry collector (OTLP over gRPC)
  * @param instanceId empty for none
- * @param perMillion the sampling rate for calls that carry no trace context
+ * @param samplesPerMillion the sampling rate for calls that carry no trace context
  */
-public record TracingFlags(String address, String serviceName, String instanceId, long perMillion) {
+public record TracingFlags(String address, String serviceName, String instanceId, long samplesPerMillion) {
     /** Returns empty if tracing is disabled. */
     static Optional<TracingFlags> of(FlagValues settings) {
         if (!settings.bool("enable-distributed-tracing")) return Optional.empty();

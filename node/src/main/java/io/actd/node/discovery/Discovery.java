@@ -23,21 +23,21 @@ import org.slf4j.LoggerFactory;
 public final class Discovery {
     private static final Logger log = LoggerFactory.getLogger(Discovery.class);
     private static final long POLL_MILLIS = 500;
-    private static final long LONGEST_PAUSE_MILLIS = 32_000;
+    private static final long MAX_BACKOFF_MILLIS = 32_000;
 
     private interface Step<T> {
         T run() throws DiscoveryException;
     }
 
     private final DiscoveryFlags flags;
-    private final DiscoveryClient registry;
+    private final DiscoveryClient client;
     private final String prefix;
     private final String ownKey;
     private final String self;
 
-    private Discovery(DiscoveryFlags flags, DiscoveryClient registry, String name, List<Url> own) {
+    private Discovery(DiscoveryFlags flags, DiscoveryClient client, String name, List<Url> own) {
         this.flags = flags;
-        this.registry = registry;
+        this.client = client;
         this.prefix = "/_etcd/registry/" + flags.token();
         var urls = own.stream().map(Url::text).toList();
         this.ownKey = prefix + "/members/" + MemberIds.hex(MemberIds.initial(urls, flags.token()));
@@ -50,21 +50,21 @@ public final class Discovery {
      * @param own this member's peer URLs
      * @throws DiscoveryException if this member cannot be one of them, or the discovery cluster rejects a request
      */
-    public static Map<String, List<Url>> founders(DiscoveryFlags flags, String name, List<Url> own)
+    public static Map<String, List<Url>> initialMembers(DiscoveryFlags flags, String name, List<Url> own)
             throws DiscoveryException {
         log.info("Bootstrapping cluster using v3 discovery.");
-        try (var registry = new DiscoveryClient(flags)) {
-            return new Discovery(flags, registry, name, own).join();
+        try (var client = new DiscoveryClient(flags)) {
+            return new Discovery(flags, client, name, own).join();
         } catch (IOException | IllegalArgumentException e) {
             throw new DiscoveryException(String.valueOf(e.getMessage()), e);
         }
     }
 
     private Map<String, List<Url>> join() throws DiscoveryException {
-        int size = patiently(this::size);
-        founders(size); // throws before anything is written if the cluster is full
-        patiently(() -> {
-            registry.put(ownKey, self);
+        int size = withRetries(this::size);
+        initialMembers(size); // throws before anything is written if the cluster is full
+        withRetries(() -> {
+            client.put(ownKey, self);
             return true;
         });
         log.atInfo()
@@ -73,10 +73,10 @@ public final class Discovery {
                 .log("register member itself successfully");
         int known = 0;
         while (true) {
-            var founders = founders(size);
-            if (founders.size() == size) return clusterOf(founders);
-            if (founders.size() > known) {
-                known = founders.size();
+            var initialMembers = initialMembers(size);
+            if (initialMembers.size() == size) return clusterOf(initialMembers);
+            if (initialMembers.size() > known) {
+                known = initialMembers.size();
                 log.atInfo()
                         .addKeyValue("discovery-token", flags.token())
                         .addKeyValue("found-peers", known)
@@ -89,12 +89,12 @@ public final class Discovery {
 
     private int size() throws DiscoveryException {
         var key = prefix + "/_config/size";
-        var found = registry.list(key).stream()
-                .filter(pair -> pair.getKey().toStringUtf8().equals(key))
+        var sizeKv = client.list(key).stream()
+                .filter(kv -> kv.getKey().toStringUtf8().equals(key))
                 .findFirst();
-        if (found.isEmpty()) throw new DiscoveryException("discovery: size key not found");
+        if (sizeKv.isEmpty()) throw new DiscoveryException("discovery: size key not found");
         try {
-            int size = Integer.parseInt(found.get().getValue().toStringUtf8());
+            int size = Integer.parseInt(sizeKv.get().getValue().toStringUtf8());
             if (size > 0) return size;
         } catch (NumberFormatException e) {
             // reported below
@@ -103,20 +103,21 @@ public final class Discovery {
     }
 
     /** Returns the first {@code size} members at most, in order of registration. */
-    private List<KeyValue> founders(int size) throws DiscoveryException {
-        var all = patiently(() -> registry.list(prefix + "/members/"));
+    private List<KeyValue> initialMembers(int size) throws DiscoveryException {
+        var all = withRetries(() -> client.list(prefix + "/members/"));
         var first = all.subList(0, Math.min(size, all.size()));
-        boolean isOne =
-                first.stream().anyMatch(pair -> pair.getKey().toStringUtf8().equals(ownKey));
-        if (first.size() == size && !isOne) throw new DiscoveryException("discovery: cluster is full");
+        boolean isIncluded =
+                first.stream().anyMatch(kv -> kv.getKey().toStringUtf8().equals(ownKey));
+        if (first.size() == size && !isIncluded) throw new DiscoveryException("discovery: cluster is full");
         return first;
     }
 
-    private Map<String, List<Url>> clusterOf(List<KeyValue> founders) throws DiscoveryException {
-        var text = founders.stream().map(pair -> pair.getValue().toStringUtf8()).collect(Collectors.joining(","));
+    private Map<String, List<Url>> clusterOf(List<KeyValue> initialMembers) throws DiscoveryException {
+        var text =
+                initialMembers.stream().map(kv -> kv.getValue().toStringUtf8()).collect(Collectors.joining(","));
         try {
             var cluster = Url.parseMap(text);
-            if (cluster.size() < founders.size()) {
+            if (cluster.size() < initialMembers.size()) {
                 throw new DiscoveryException("discovery: two members have the same name: " + text);
             }
             var urls = cluster.values().stream().flatMap(List::stream).toList();
@@ -131,12 +132,12 @@ public final class Discovery {
     }
 
     /** Retries the step with exponential backoff until the discovery service responds. */
-    private <T> T patiently(Step<T> step) throws DiscoveryException {
-        for (long pause = 1000; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+    private <T> T withRetries(Step<T> step) throws DiscoveryException {
+        for (long pause = 1000; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
             try {
                 return step.run();
             } catch (StatusRuntimeException e) {
-                if (!DiscoveryClient.isPassing(e))
+                if (!DiscoveryClient.isRetryable(e))
                     throw new DiscoveryException("discovery: " + e.getStatus().getDescription(), e);
                 log.atWarn()
                         .addKeyValue("discovery-endpoints", flags.endpoints())

@@ -53,9 +53,8 @@ final class DiscoveryClient implements AutoCloseable {
                 .keepAliveTimeout(flags.keepaliveTimeout().toNanos(), TimeUnit.NANOSECONDS);
         if (plain) return builder.usePlaintext().build();
         var tls = GrpcSslContexts.forClient();
-        if (flags.anyCertificate()) tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        else if (flags.authority().isPresent())
-            tls.trustManager(flags.authority().get());
+        if (flags.skipVerify()) tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        else if (flags.caFile().isPresent()) tls.trustManager(flags.caFile().get());
         if (flags.certificate().isPresent() && flags.key().isPresent())
             tls.keyManager(flags.certificate().get(), flags.key().get());
         return builder.sslContext(tls.build()).build();
@@ -86,12 +85,12 @@ final class DiscoveryClient implements AutoCloseable {
         for (int tried = 1; ; tried++) {
             try {
                 var channel = channels.get(current);
-                var login = MetadataUtils.newAttachHeadersInterceptor(authenticate(channel));
+                var authInterceptor = MetadataUtils.newAttachHeadersInterceptor(authenticate(channel));
                 return rpc.apply(KVGrpc.newBlockingStub(channel)
-                        .withInterceptors(login)
+                        .withInterceptors(authInterceptor)
                         .withDeadlineAfter(flags.requestTimeout()));
             } catch (StatusRuntimeException e) {
-                if (!isPassing(e) || tried == channels.size()) throw e;
+                if (!isRetryable(e) || tried == channels.size()) throw e;
                 current = (current + 1) % channels.size();
             }
         }
@@ -111,7 +110,7 @@ final class DiscoveryClient implements AutoCloseable {
     }
 
     /** Returns whether a retry, later or at another endpoint, may succeed. */
-    static boolean isPassing(StatusRuntimeException failure) {
+    static boolean isRetryable(StatusRuntimeException failure) {
         var code = failure.getStatus().getCode();
         return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
     }

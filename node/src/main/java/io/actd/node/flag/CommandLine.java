@@ -42,25 +42,25 @@ public final class CommandLine {
         return settings;
     }
 
-    private static void set(FlagValues settings, FlagTable.Named named, String name, String value)
+    private static void set(FlagValues settings, FlagTable.Name named, String name, String value)
             throws UsageException, ConfigException {
         try {
             settings.set(named, value);
         } catch (BadValueException e) {
-            var why = String.valueOf(e.getMessage());
-            if (why.startsWith("cannot set")) throw new ConfigException(why);
+            var reason = String.valueOf(e.getMessage());
+            if (reason.startsWith("cannot set")) throw new ConfigException(reason);
             throw new UsageException(
                     isBool(named)
-                            ? "invalid boolean value \"" + value + "\" for -" + name + ": " + why
-                            : "invalid value \"" + value + "\" for flag -" + name + ": " + why);
+                            ? "invalid boolean value \"" + value + "\" for -" + name + ": " + reason
+                            : "invalid value \"" + value + "\" for flag -" + name + ": " + reason);
         }
     }
 
-    private static boolean isBool(FlagTable.Named named) {
+    private static boolean isBool(FlagTable.Name named) {
         return switch (named) {
-            case FlagTable.Named.Current(var flag) -> flag.type().isBool();
-            case FlagTable.Named.Old(var old, var flag) -> flag.type().isBool();
-            case FlagTable.Named.OldGate ignored -> true;
+            case FlagTable.Name.Current(var flag) -> flag.type().isBool();
+            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> flag.type().isBool();
+            case FlagTable.Name.DeprecatedGate ignored -> true;
         };
     }
 }

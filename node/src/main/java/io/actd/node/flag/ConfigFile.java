@@ -35,7 +35,7 @@ public final class ConfigFile {
             "peer-transport-security.skip-client-san-verification", "peer-skip-client-san-verification",
             "discovery-config.client.auth.username", "discovery-user");
 
-    private static final Set<String> NOT_IN_A_FILE = Set.of(
+    private static final Set<String> COMMAND_LINE_ONLY = Set.of(
             "client-crl-file",
             "peer-crl-file",
             "raft-read-timeout",
@@ -68,7 +68,7 @@ public final class ConfigFile {
             if (root != null && !(root instanceof Map)) {
                 throw new ConfigException("config file " + file + ": a map of settings is expected");
             }
-            if (root instanceof Map<?, ?> map) config.take("", map);
+            if (root instanceof Map<?, ?> map) config.readMap("", map);
             return config.settings;
         } catch (NoSuchFileException e) {
             throw new ConfigException("open " + file + ": no such file or directory");
@@ -77,12 +77,12 @@ public final class ConfigFile {
         }
     }
 
-    private void take(String path, Map<?, ?> map) throws ConfigException {
+    private void readMap(String path, Map<?, ?> map) throws ConfigException {
         for (var entry : map.entrySet()) {
             var key = path + entry.getKey();
             var value = entry.getValue();
             if (value instanceof Map<?, ?> nested) {
-                if (PREFIXES.containsKey(key)) take(key + ".", nested);
+                if (PREFIXES.containsKey(key)) readMap(key + ".", nested);
             } else if (value != null) {
                 set(key, value);
             }
@@ -92,7 +92,7 @@ public final class ConfigFile {
     private void set(String key, Object value) throws ConfigException {
         var name = flagName(key);
         var known = table.find(name);
-        if (NOT_IN_A_FILE.contains(name) || known.isEmpty()) return;
+        if (COMMAND_LINE_ONLY.contains(name) || known.isEmpty()) return;
         var text = text(known.get(), key, value);
         try {
             settings.set(known.get(), text);
@@ -112,15 +112,16 @@ public final class ConfigFile {
     }
 
     /** Durations may be nanoseconds, as in etcd, or Go durations. The compaction retention must be a quoted string. */
-    private static String text(FlagTable.Named named, String key, Object value) throws ConfigException {
+    private static String text(FlagTable.Name named, String key, Object value) throws ConfigException {
         if (value instanceof Collection<?> list) {
             return list.stream().map(String::valueOf).collect(Collectors.joining(","));
         }
         var kind =
                 switch (named) {
-                    case FlagTable.Named.Current(var flag) -> flag.type().kind();
-                    case FlagTable.Named.Old(var old, var flag) -> flag.type().kind();
-                    case FlagTable.Named.OldGate ignored -> FlagType.Kind.BOOL;
+                    case FlagTable.Name.Current(var flag) -> flag.type().kind();
+                    case FlagTable.Name.DeprecatedFlag(var old, var flag) ->
+                        flag.type().kind();
+                    case FlagTable.Name.DeprecatedGate ignored -> FlagType.Kind.BOOL;
                 };
         if (value instanceof Number && kind == FlagType.Kind.DURATION) return value + "ns";
         if (value instanceof Number && key.equals("auto-compaction-retention")) {

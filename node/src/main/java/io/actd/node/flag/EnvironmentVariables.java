@@ -25,7 +25,7 @@ public final class EnvironmentVariables {
      */
     public static void apply(FlagTable table, FlagValues settings, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
-        var byVariable = new HashMap<String, FlagTable.Named>();
+        var byVariable = new HashMap<String, FlagTable.Name>();
         for (var name : table.names()) {
             byVariable.put(variable(name), table.find(name).orElseThrow());
         }
@@ -40,14 +40,14 @@ public final class EnvironmentVariables {
                         .addKeyValue("environment-variable", variable + "=" + entry.getValue())
                         .log("unrecognized environment variable");
             } else {
-                take(settings, named, variable, entry.getValue());
+                applyVariable(settings, named, variable, entry.getValue());
             }
         }
     }
 
-    private static void take(FlagValues settings, FlagTable.Named named, String variable, String value)
+    private static void applyVariable(FlagValues settings, FlagTable.Name named, String variable, String value)
             throws ConfigException, ShadowedVariableException {
-        if (settings.wasGiven(named)) {
+        if (settings.isNameUsed(named)) {
             throw new ShadowedVariableException(variable + "=" + value);
         }
         try {

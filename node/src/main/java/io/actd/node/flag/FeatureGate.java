@@ -31,11 +31,11 @@ public enum FeatureGate {
         for (var gate : values()) BY_NAME.put(gate.name(), gate);
     }
 
-    private final boolean byDefault;
+    private final boolean defaultValue;
     private final Stage stage;
 
-    FeatureGate(boolean byDefault, Stage stage) {
-        this.byDefault = byDefault;
+    FeatureGate(boolean defaultValue, Stage stage) {
+        this.defaultValue = defaultValue;
         this.stage = stage;
     }
 
@@ -71,7 +71,7 @@ public enum FeatureGate {
         }
         var states = new EnumMap<FeatureGate, Boolean>(FeatureGate.class);
         for (var gate : values()) {
-            states.put(gate, named.getOrDefault(gate, stages.getOrDefault(gate.stage, gate.byDefault)));
+            states.put(gate, named.getOrDefault(gate, stages.getOrDefault(gate.stage, gate.defaultValue)));
         }
         if (!named.containsKey(LeaseCheckpointPersist)) {
             states.put(LeaseCheckpointPersist, states.get(LeaseCheckpoint));

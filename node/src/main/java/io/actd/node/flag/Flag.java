@@ -8,9 +8,9 @@ import java.util.Locale;
  * @param name without dashes
  * @param defaultValue as it would be written on the command line
  */
-public record Flag(String name, FlagType type, String defaultValue, Standing standing, String help) {
+public record Flag(String name, FlagType type, String defaultValue, Support support, String help) {
     /** Whether actd implements a flag, accepts it without effect, or rejects any value but the default. */
-    public enum Standing {
+    public enum Support {
         WORKS,
         IGNORED,
         REJECTED

@@ -17,22 +17,22 @@ import java.util.Optional;
 /** All flags, loaded from {@code flags.table}, whose header explains the notation. Immutable. */
 public final class FlagTable {
     /** What a name on the command line refers to. */
-    public sealed interface Named {
+    public sealed interface Name {
         /** The current name of a flag. */
-        record Current(Flag flag) implements Named {}
+        record Current(Flag flag) implements Name {}
 
         /** A deprecated name of a flag (spec OP-9). */
-        record Old(String name, Flag flag) implements Named {}
+        record DeprecatedFlag(String name, Flag flag) implements Name {}
 
         /** A deprecated flag that became a feature gate (spec OP-9). */
-        record OldGate(String name, FeatureGate gate) implements Named {}
+        record DeprecatedGate(String name, FeatureGate gate) implements Name {}
     }
 
     private final Map<String, List<Flag>> groups;
     private final Map<String, Flag> flags;
-    private final Map<String, Named> names;
+    private final Map<String, Name> names;
 
-    private FlagTable(Map<String, List<Flag>> groups, Map<String, Flag> flags, Map<String, Named> names) {
+    private FlagTable(Map<String, List<Flag>> groups, Map<String, Flag> flags, Map<String, Name> names) {
         this.groups = groups;
         this.flags = flags;
         this.names = names;
@@ -51,7 +51,7 @@ public final class FlagTable {
     private static FlagTable read(BufferedReader reader) throws IOException {
         var groups = new LinkedHashMap<String, List<Flag>>();
         var flags = new LinkedHashMap<String, Flag>();
-        var names = new LinkedHashMap<String, Named>();
+        var names = new LinkedHashMap<String, Name>();
         var group = new ArrayList<Flag>();
         for (var line = reader.readLine(); line != null; line = reader.readLine()) {
             if (line.isBlank() || line.startsWith("#")) continue;
@@ -59,13 +59,13 @@ public final class FlagTable {
                 group = new ArrayList<>();
                 groups.put(line.substring(1, line.length() - 1), group);
             } else if (line.contains("=>")) {
-                var named = oldName(line, flags);
+                var named = parseDeprecatedName(line, flags);
                 names.put(line.substring(0, line.indexOf("=>")).trim(), named);
             } else {
                 var flag = flag(line);
                 group.add(flag);
                 flags.put(flag.name(), flag);
-                names.put(flag.name(), new Named.Current(flag));
+                names.put(flag.name(), new Name.Current(flag));
             }
         }
         return new FlagTable(groups, flags, names);
@@ -73,20 +73,20 @@ public final class FlagTable {
 
     private static Flag flag(String line) {
         var cells = line.split("\\|", 5);
-        var standing = Flag.Standing.valueOf(cells[3].trim().toUpperCase(Locale.ROOT));
-        return new Flag(cells[0].trim(), FlagType.of(cells[1].trim()), cells[2].trim(), standing, cells[4].trim());
+        var support = Flag.Support.valueOf(cells[3].trim().toUpperCase(Locale.ROOT));
+        return new Flag(cells[0].trim(), FlagType.of(cells[1].trim()), cells[2].trim(), support, cells[4].trim());
     }
 
-    private static Named oldName(String line, Map<String, Flag> flags) {
+    private static Name parseDeprecatedName(String line, Map<String, Flag> flags) {
         var arrow = line.indexOf("=>");
         var old = line.substring(0, arrow).trim();
         var target = line.substring(arrow + 2).trim();
-        if (target.startsWith("gate ")) return new Named.OldGate(old, FeatureGate.valueOf(target.substring(5)));
-        return new Named.Old(old, Objects.requireNonNull(flags.get(target), target));
+        if (target.startsWith("gate ")) return new Name.DeprecatedGate(old, FeatureGate.valueOf(target.substring(5)));
+        return new Name.DeprecatedFlag(old, Objects.requireNonNull(flags.get(target), target));
     }
 
     /** Looks up a current or deprecated name, given without dashes. */
-    public Optional<Named> find(String name) {
+    public Optional<Name> find(String name) {
         return Optional.ofNullable(names.get(name));
     }
 

@@ -17,7 +17,7 @@ public final class FlagValues {
     /** The name, current or deprecated, under which each flag was set. */
     private final Map<String, String> givenAs = new HashMap<>();
 
-    private final Map<FeatureGate, Boolean> oldGates = new HashMap<>();
+    private final Map<FeatureGate, Boolean> deprecatedGates = new HashMap<>();
 
     /** Creates values with every flag at its default. */
     public FlagValues(FlagTable table) {
@@ -29,12 +29,12 @@ public final class FlagValues {
      *
      * @throws BadValueException if the value is invalid for the flag's type
      */
-    void set(FlagTable.Named named, String value) throws BadValueException {
+    void set(FlagTable.Name named, String value) throws BadValueException {
         switch (named) {
-            case FlagTable.Named.Current(var flag) -> put(flag, flag.name(), value);
-            case FlagTable.Named.Old(var old, var flag) -> put(flag, old, value);
-            case FlagTable.Named.OldGate(var old, var gate) -> {
-                oldGates.put(gate, FlagType.parseBool(value));
+            case FlagTable.Name.Current(var flag) -> put(flag, flag.name(), value);
+            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> put(flag, old, value);
+            case FlagTable.Name.DeprecatedGate(var old, var gate) -> {
+                deprecatedGates.put(gate, FlagType.parseBool(value));
                 givenAs.put(old, old);
             }
         }
@@ -56,26 +56,26 @@ public final class FlagValues {
     }
 
     /** Returns whether exactly this name, current or deprecated, was set. */
-    boolean wasGiven(FlagTable.Named named) {
+    boolean isNameUsed(FlagTable.Name named) {
         return switch (named) {
-            case FlagTable.Named.Current(var flag) -> flag.name().equals(givenAs.get(flag.name()));
-            case FlagTable.Named.Old(var old, var flag) -> old.equals(givenAs.get(flag.name()));
-            case FlagTable.Named.OldGate(var old, var gate) -> givenAs.containsKey(old);
+            case FlagTable.Name.Current(var flag) -> flag.name().equals(givenAs.get(flag.name()));
+            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> old.equals(givenAs.get(flag.name()));
+            case FlagTable.Name.DeprecatedGate(var old, var gate) -> givenAs.containsKey(old);
         };
     }
 
     /** Returns the flags that differ from their defaults. */
-    public List<Flag> changed() {
+    public List<Flag> changedFlags() {
         return table.flags().stream()
                 .filter(f -> !given.getOrDefault(f.name(), f.defaultValue()).equals(f.defaultValue()))
                 .toList();
     }
 
     /** Returns the deprecated names that were used, sorted. */
-    public List<String> oldNames() {
+    public List<String> deprecatedNames() {
         return givenAs.entrySet().stream()
-                .filter(e -> table.find(e.getValue()).orElseThrow() instanceof FlagTable.Named.Old
-                        || table.find(e.getValue()).orElseThrow() instanceof FlagTable.Named.OldGate)
+                .filter(e -> table.find(e.getValue()).orElseThrow() instanceof FlagTable.Name.DeprecatedFlag
+                        || table.find(e.getValue()).orElseThrow() instanceof FlagTable.Name.DeprecatedGate)
                 .map(Map.Entry::getValue)
                 .sorted()
                 .toList();
@@ -126,7 +126,7 @@ public final class FlagValues {
     /** Returns the state of every feature gate, taking deprecated gate flags into account. */
     public Map<FeatureGate, Boolean> gates() {
         var states = new HashMap<>(read("feature-gates", FeatureGate::parse));
-        states.putAll(oldGates);
+        states.putAll(deprecatedGates);
         return Map.copyOf(states);
     }
 

@@ -42,7 +42,7 @@ public final class HelpText {
         var plain = flag.defaultValue().isEmpty()
                 || (flag.type().isBool() && flag.defaultValue().equals("false"));
         if (!plain) text.append(" [").append(flag.defaultValue()).append(']');
-        switch (flag.standing()) {
+        switch (flag.support()) {
             case WORKS -> {}
             case IGNORED -> text.append(" (no effect)");
             case REJECTED -> text.append(" (not yet)");

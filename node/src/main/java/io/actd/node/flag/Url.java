@@ -25,12 +25,12 @@ public record Url(String scheme, String host, String port, String text) {
      */
     public static Url parse(String given) throws BadValueException {
         var text = given.trim();
-        var mark = text.indexOf("://");
-        var scheme = mark < 0 ? "" : text.substring(0, mark);
+        var schemeEnd = text.indexOf("://");
+        var scheme = schemeEnd < 0 ? "" : text.substring(0, schemeEnd);
         if (!SCHEMES.contains(scheme)) {
             throw new BadValueException("URL scheme must be http, https, unix, or unixs: " + text);
         }
-        var rest = text.substring(mark + 3);
+        var rest = text.substring(schemeEnd + 3);
         if (scheme.startsWith("unix")) return new Url(scheme, rest, "", text);
         var end = endOfAuthority(rest);
         var authority = rest.substring(0, end);

@@ -18,24 +18,24 @@ import org.slf4j.LoggerFactory;
 public final class AuditFile implements AuditSink, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
     private static final int LIMIT_BYTES = 8 << 20;
-    private static final int PIECE_BYTES = 256 << 10;
-    private static final long PAUSE_MILLIS = 100;
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final long FLUSH_INTERVAL_MILLIS = 100;
     private static final long RETRY_MILLIS = 1000;
-    private static final CompletableFuture<?> ROOM = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<?> HAS_CAPACITY = CompletableFuture.completedFuture(null);
 
     private final RotatingFile file;
     /**
      * Lines beyond this size are dropped. If requests wait, it leaves capacity for the lines of those already admitted.
      */
-    private final int mostBytes;
+    private final int maxBytes;
 
-    private final boolean waits;
-    private byte[] gathered = new byte[PIECE_BYTES];
+    private final boolean blockWhenFull;
+    private byte[] buffer = new byte[CHUNK_BYTES];
     private int length;
     private long dropped;
     private boolean closed;
     private @Nullable Thread writer;
-    private volatile CompletableFuture<?> room = ROOM;
+    private volatile CompletableFuture<?> capacity = HAS_CAPACITY;
 
     /**
      * Opens the file for appending, creating it if necessary.
@@ -44,13 +44,13 @@ public final class AuditFile implements AuditSink, AutoCloseable {
      */
     public AuditFile(AuditSettings settings) throws IOException {
         this.file = new RotatingFile(settings.file(), settings.rotation());
-        this.waits = settings.waits();
-        this.mostBytes = waits ? 2 * LIMIT_BYTES : LIMIT_BYTES;
+        this.blockWhenFull = settings.blockWhenFull();
+        this.maxBytes = blockWhenFull ? 2 * LIMIT_BYTES : LIMIT_BYTES;
     }
 
     @Override
     public CompletableFuture<?> awaitCapacity() {
-        return room;
+        return capacity;
     }
 
     /** Returns the number of lines dropped since startup. */
@@ -60,46 +60,46 @@ public final class AuditFile implements AuditSink, AutoCloseable {
 
     @Override
     public synchronized void write(byte[] line, int lineBytes) {
-        if (closed || length + lineBytes > mostBytes) {
+        if (closed || length + lineBytes > maxBytes) {
             dropped++;
             return;
         }
         if (writer == null) {
             writer = Thread.ofPlatform().daemon().name("actd-audit").start(this::run);
         }
-        if (length + lineBytes > gathered.length) {
-            gathered = Arrays.copyOf(gathered, Math.max(length + lineBytes, 2 * gathered.length));
+        if (length + lineBytes > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(length + lineBytes, 2 * buffer.length));
         }
-        System.arraycopy(line, 0, gathered, length, lineBytes);
+        System.arraycopy(line, 0, buffer, length, lineBytes);
         boolean wasSmall = length < LIMIT_BYTES / 2;
         length += lineBytes;
         if (wasSmall && length >= LIMIT_BYTES / 2) notifyAll(); // flush early
-        if (waits && length > LIMIT_BYTES && room.isDone()) room = new CompletableFuture<>();
+        if (blockWhenFull && length > LIMIT_BYTES && capacity.isDone()) capacity = new CompletableFuture<>();
     }
 
     private void run() {
-        var chunk = new byte[PIECE_BYTES];
+        var chunk = new byte[CHUNK_BYTES];
         long reported = 0;
         while (true) {
             int bytes;
             long lost;
             synchronized (this) {
-                if (!closed) pause(PAUSE_MILLIS);
+                if (!closed) pause(FLUSH_INTERVAL_MILLIS);
                 if (closed && length == 0) {
-                    if (dropped > reported) warn(dropped - reported);
+                    if (dropped > reported) logDropped(dropped - reported);
                     break;
                 }
-                var full = gathered;
-                gathered = chunk;
+                var full = buffer;
+                buffer = chunk;
                 chunk = full;
                 bytes = length;
                 length = 0;
                 lost = dropped - reported;
             }
             write(chunk, 0, bytes);
-            if (lost > 0) report(lost);
+            if (lost > 0) recordDropped(lost);
             reported += lost;
-            makeRoom();
+            signalCapacity();
         }
         try {
             file.close();
@@ -112,17 +112,17 @@ public final class AuditFile implements AuditSink, AutoCloseable {
     private void write(byte[] chunk, int from, int to) {
         int begin = from;
         while (begin < to) {
-            int end = Math.min(to, begin + PIECE_BYTES);
+            int end = Math.min(to, begin + CHUNK_BYTES);
             while (end > begin && chunk[end - 1] != '\n') end--;
-            if (end == begin) end = begin + PIECE_BYTES; // a line longer than a chunk
+            if (end == begin) end = begin + CHUNK_BYTES; // a line longer than a chunk
             while (chunk[end - 1] != '\n') end++;
-            insist(chunk, begin, end - begin);
+            writeWithRetries(chunk, begin, end - begin);
             begin = end;
         }
     }
 
     /** Retries until the write succeeds or the log is closed; in that case the lines count as dropped. */
-    private void insist(byte[] chunk, int offset, int bytes) {
+    private void writeWithRetries(byte[] chunk, int offset, int bytes) {
         for (int failures = 0; ; failures++) {
             try {
                 file.reopenIfMoved();
@@ -143,23 +143,23 @@ public final class AuditFile implements AuditSink, AutoCloseable {
         }
     }
 
-    private static void warn(long lost) {
+    private static void logDropped(long lost) {
         log.atWarn().addKeyValue("lines", lost).log("dropped audit log lines; the disk is full or too slow");
     }
 
-    private void report(long lost) {
-        warn(lost);
+    private void recordDropped(long lost) {
+        logDropped(lost);
         var line = "{\"ts\":\"" + Instant.now() + "\",\"dropped\":" + lost + "}\n";
         var bytes = line.getBytes(StandardCharsets.US_ASCII);
-        insist(bytes, 0, bytes.length);
+        writeWithRetries(bytes, 0, bytes.length);
     }
 
-    private void makeRoom() {
-        var full = room;
+    private void signalCapacity() {
+        var full = capacity;
         synchronized (this) {
-            if (length <= LIMIT_BYTES) room = ROOM;
+            if (length <= LIMIT_BYTES) capacity = HAS_CAPACITY;
         }
-        if (room.isDone()) full.complete(null);
+        if (capacity.isDone()) full.complete(null);
     }
 
     /** The caller must hold the lock. */

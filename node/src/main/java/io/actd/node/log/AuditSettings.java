@@ -15,13 +15,13 @@ import java.util.Set;
  * The settings of the audit log.
  *
  * @param prefixes the key prefixes to audit; empty for all keys
- * @param waits whether requests wait while the buffer is full; otherwise their lines are dropped and counted
+ * @param blockWhenFull whether requests wait while the buffer is full; otherwise their lines are dropped and counted
  */
 public record AuditSettings(
         Path file,
         Set<AuditConfig.Kind> kinds,
         List<ByteString> prefixes,
-        boolean waits,
+        boolean blockWhenFull,
         LogSettings.Rotation rotation) {
     /**
      * Reads the audit flags. Returns empty if auditing is disabled.

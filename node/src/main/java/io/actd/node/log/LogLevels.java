@@ -29,20 +29,20 @@ public final class LogLevels {
     }
 
     /** Returns whether the level admits only fatal lines; actd never logs at dpanic or panic. */
-    static boolean onlyFatal(String name) {
+    static boolean isFatalOnly(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "dpanic", "panic", "fatal" -> true;
             default -> false;
         };
     }
 
-    static boolean fatal(ILoggingEvent event) {
+    static boolean isFatal(ILoggingEvent event) {
         var markers = event.getMarkerList();
         return markers != null && markers.contains(FATAL);
     }
 
     static String name(ILoggingEvent event) {
-        if (fatal(event)) return "fatal";
+        if (isFatal(event)) return "fatal";
         return switch (event.getLevel().toInt()) {
             case Level.ERROR_INT -> "error";
             case Level.WARN_INT -> "warn";

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LogLine {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSXX");
     /** The maximum number of stack frames searched for the caller. */
-    private static final int FRAMES = 40;
+    private static final int MAX_FRAMES = 40;
 
     private static final StackWalker WALKER = StackWalker.getInstance();
 
@@ -35,7 +35,7 @@ final class LogLine {
         var packageName = loggerName.substring(loggerName.lastIndexOf('.', Math.max(0, dot - 1)) + 1, Math.max(0, dot));
         var prefix = packageName.isEmpty() ? "" : packageName + "/";
         if (loggerName.startsWith("io.actd.")) {
-            var frame = WALKER.walk(frames -> frames.limit(FRAMES)
+            var frame = WALKER.walk(frames -> frames.limit(MAX_FRAMES)
                     .filter(f -> f.getClassName().startsWith(loggerName))
                     .findFirst());
             if (frame.isPresent())
@@ -51,12 +51,12 @@ final class LogLine {
 
     /** Emits the key-values in order, then the exception's message and, at error level, its stack trace. */
     static void fields(ILoggingEvent event, BiConsumer<String, @Nullable Object> field) {
-        var pairs = event.getKeyValuePairs();
+        var keyValues = event.getKeyValuePairs();
         var hasError = false;
-        if (pairs != null) {
-            for (var pair : pairs) {
-                hasError |= pair.key.equals("error");
-                field.accept(pair.key, pair.value);
+        if (keyValues != null) {
+            for (var keyValue : keyValues) {
+                hasError |= keyValue.key.equals("error");
+                field.accept(keyValue.key, keyValue.value);
             }
         }
         var failure = event.getThrowableProxy();

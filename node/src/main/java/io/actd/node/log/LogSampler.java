@@ -12,21 +12,21 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 final class LogSampler extends Filter<ILoggingEvent> {
     private static final int SLOTS = 4096;
-    private static final int FIRST = 100;
-    private static final int EACH = 100;
+    private static final int INITIAL = 100;
+    private static final int THEREAFTER = 100;
 
     private final AtomicLongArray second = new AtomicLongArray(SLOTS);
     private final AtomicIntegerArray count = new AtomicIntegerArray(SLOTS);
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        if (LogLevels.fatal(event)) return FilterReply.NEUTRAL;
+        if (LogLevels.isFatal(event)) return FilterReply.NEUTRAL;
         var slot = Math.floorMod(
                 event.getMessage().hashCode() * 31 + event.getLevel().toInt(), SLOTS);
         var now = event.getTimeStamp() / 1000;
         var last = second.get(slot);
         if (last != now && second.compareAndSet(slot, last, now)) count.set(slot, 0);
         var n = count.incrementAndGet(slot);
-        return n <= FIRST || n % EACH == 0 ? FilterReply.NEUTRAL : FilterReply.DENY;
+        return n <= INITIAL || n % THEREAFTER == 0 ? FilterReply.NEUTRAL : FilterReply.DENY;
     }
 }

@@ -25,7 +25,7 @@ public final class Logging {
     private Logging() {}
 
     /** Installs the default format; call it before anything is logged. {@link #configure} later applies the flags. */
-    public static void begin() {
+    public static void initialize() {
         try {
             configure(LogSettings.DEFAULT);
         } catch (IOException e) {
@@ -44,7 +44,7 @@ public final class Logging {
     }
 
     /** Prints why the process exits to stderr, unless it has already been logged there at level {@code logged}. */
-    public static void lastWords(PrintStream err, org.slf4j.event.Level logged, String reason) {
+    public static void printExitReason(PrintStream err, org.slf4j.event.Level logged, String reason) {
         if (!current.reachesStandardError(Level.convertAnSLF4JLevel(logged))) err.println("actd: " + reason);
     }
 
@@ -75,7 +75,7 @@ public final class Logging {
         appender.setContext(context);
         appender.setEncoder(encoder);
         appender.setOutputStream(stream);
-        if (LogLevels.onlyFatal(settings.level())) appender.addFilter(new OnlyFatal());
+        if (LogLevels.isFatalOnly(settings.level())) appender.addFilter(new OnlyFatal());
         var sampler = new LogSampler();
         sampler.start();
         appender.addFilter(sampler);
@@ -85,8 +85,8 @@ public final class Logging {
 
     private static OutputStream open(String output, LogSettings settings) throws IOException {
         return switch (output) {
-            case "default", "stderr" -> new Standard(FileDescriptor.err);
-            case "stdout" -> new Standard(FileDescriptor.out);
+            case "default", "stderr" -> new StandardStream(FileDescriptor.err);
+            case "stdout" -> new StandardStream(FileDescriptor.out);
             default ->
                 settings.rotation().isPresent()
                         ? new RotatingFile(Path.of(output), settings.rotation().get())
@@ -95,8 +95,8 @@ public final class Logging {
     }
 
     /** Stays open when an appender is replaced. */
-    private static final class Standard extends FilterOutputStream {
-        Standard(FileDescriptor descriptor) {
+    private static final class StandardStream extends FilterOutputStream {
+        StandardStream(FileDescriptor descriptor) {
             super(new FileOutputStream(descriptor));
         }
 
@@ -112,7 +112,7 @@ public final class Logging {
     private static final class OnlyFatal extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {
-            return LogLevels.fatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
+            return LogLevels.isFatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
         }
     }
 }

@@ -37,7 +37,7 @@ final class RotatingFile extends OutputStream {
     private FileOutputStream out;
     private long size;
     private long rotatedMillis;
-    private @Nullable Thread tidying;
+    private @Nullable Thread cleanupThread;
 
     RotatingFile(Path file, LogSettings.Rotation rotation) throws IOException {
         this.file = file;
@@ -85,7 +85,7 @@ final class RotatingFile extends OutputStream {
     @Override
     public void close() throws IOException {
         out.close();
-        awaitTidying();
+        awaitCleanup();
     }
 
     /** Keeps writing to the old file if a new one cannot be opened. */
@@ -100,26 +100,26 @@ final class RotatingFile extends OutputStream {
         out = open(file);
         size = 0;
         full.close();
-        awaitTidying();
-        tidying = Thread.ofPlatform().daemon().name("actd-log-rotation").start(() -> tidy(backup));
+        awaitCleanup();
+        cleanupThread = Thread.ofPlatform().daemon().name("actd-log-rotation").start(() -> cleanUp(backup));
     }
 
     /**
      * Compresses and deletes backups. Runs on a separate thread, because compressing a large file would block logging
      * for seconds.
      */
-    private void tidy(Path backup) {
+    private void cleanUp(Path backup) {
         try {
             if (rotation.compress()) compress(backup);
-            deleteSurplus();
+            deleteOldBackups();
         } catch (IOException e) {
             System.err.println("actd: failed to clean up log backup " + backup + ": " + e.getMessage());
         }
     }
 
-    private void awaitTidying() {
+    private void awaitCleanup() {
         try {
-            if (tidying != null) tidying.join();
+            if (cleanupThread != null) cleanupThread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -133,7 +133,7 @@ final class RotatingFile extends OutputStream {
         Files.delete(backup);
     }
 
-    private void deleteSurplus() throws IOException {
+    private void deleteOldBackups() throws IOException {
         var newestFirst = backups();
         var oldest = Instant.now().minus(Duration.ofDays(rotation.maxAgeDays()));
         for (var i = 0; i < newestFirst.size(); i++) {

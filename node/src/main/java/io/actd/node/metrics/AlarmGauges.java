@@ -11,7 +11,7 @@ import java.util.Set;
 /** The active alarms, read at each scrape (spec operations.md §8.4). Cleared alarms report 0. */
 final class AlarmGauges {
     private final MetricFamily<GaugeDataPoint> alarms;
-    private final Set<AlarmMember> shown = new HashSet<>();
+    private final Set<AlarmMember> exported = new HashSet<>();
 
     AlarmGauges(MetricRegistry registry) {
         alarms = registry.gauges(
@@ -23,8 +23,8 @@ final class AlarmGauges {
 
     synchronized void update(ReadApi member) {
         var active = member.state().alarms().active(AlarmType.NONE);
-        shown.addAll(active);
-        for (var alarm : shown) {
+        exported.addAll(active);
+        for (var alarm : exported) {
             alarms.with(MemberIds.hex(alarm.getMemberID()), alarm.getAlarm().name())
                     .set(active.contains(alarm) ? 1 : 0);
         }

@@ -47,7 +47,7 @@ final class ApiMeters implements ApiMetrics {
     private final CounterDataPoint bytesSent;
     private final MetricFamily<CounterDataPoint> clientRequests;
     private final MetricFamily<DistributionDataPoint> ranges;
-    private final DistributionDataPoint goodRanges;
+    private final DistributionDataPoint successfulRanges;
     private final DistributionDataPoint hashes;
     private final DistributionDataPoint hashesUpToRevision;
     private final CounterDataPoint healthSuccess;
@@ -92,7 +92,7 @@ final class ApiMeters implements ApiMetrics {
         hashes = registry.histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the store.", HistogramBuckets.B7);
         hashesUpToRevision = registry.histogram(
                 "etcd_mvcc_hash_rev_duration_seconds", "Time to hash up to a revision.", HistogramBuckets.B7);
-        goodRanges = ranges.with("true");
+        successfulRanges = ranges.with("true");
         requests = registry.histograms(
                 "etcd_server_request_duration_seconds",
                 "Latency of requests, by type.",
@@ -102,9 +102,10 @@ final class ApiMeters implements ApiMetrics {
         healthSuccess = registry.counter("etcd_server_health_success", "Successful /health checks.");
         healthFailures = registry.counter("etcd_server_health_failures", "Failed /health checks.");
         check = registry.gauges("etcd_server_healthcheck", "Whether the last health check succeeded.", "type", "name");
-        var met = registry.counters("actd_client_limits_total", "Times that a client reached a limit.", "limit");
+        var limitsReached =
+                registry.counters("actd_client_limits_total", "Times that a client reached a limit.", "limit");
         for (var limit : Limit.values()) {
-            limits.put(limit, met.with(limit.name().toLowerCase(Locale.ROOT)));
+            limits.put(limit, limitsReached.with(limit.name().toLowerCase(Locale.ROOT)));
         }
         checks = registry.counters(
                 "etcd_server_healthchecks_total", "Health checks, by result.", "type", "name", "status");
@@ -133,7 +134,7 @@ final class ApiMeters implements ApiMetrics {
 
     @Override
     public void recordRange(boolean success, long nanos) {
-        (success ? goodRanges : ranges.with("false")).observe(nanosToSeconds(nanos));
+        (success ? successfulRanges : ranges.with("false")).observe(nanosToSeconds(nanos));
     }
 
     @Override
@@ -167,13 +168,13 @@ final class ApiMeters implements ApiMetrics {
         /** The method's name in log lines; empty for streams, which are never logged as slow. */
         private final String unaryName;
 
-        private final CounterDataPoint begun;
+        private final CounterDataPoint startedCount;
         private final List<CounterDataPoint> byCode;
         private final CounterDataPoint received;
         private final CounterDataPoint sent;
         private final @Nullable DistributionDataPoint times;
-        private final @Nullable DistributionDataPoint answered;
-        private final @Nullable DistributionDataPoint refused;
+        private final @Nullable DistributionDataPoint successTimes;
+        private final @Nullable DistributionDataPoint failureTimes;
 
         /**
          * @param request the {@code type} label in {@code etcd_server_request_duration_seconds}; null if the method has
@@ -181,37 +182,37 @@ final class ApiMeters implements ApiMetrics {
          */
         MethodMeter(
                 String unaryName,
-                CounterDataPoint begun,
+                CounterDataPoint startedCount,
                 List<CounterDataPoint> byCode,
                 CounterDataPoint received,
                 CounterDataPoint sent,
                 @Nullable DistributionDataPoint times,
                 @Nullable String request) {
             this.unaryName = unaryName;
-            this.begun = begun;
+            this.startedCount = startedCount;
             this.byCode = byCode;
             this.received = received;
             this.sent = sent;
             this.times = times;
-            this.answered = request == null ? null : requests.with(request, "true");
-            this.refused = request == null ? null : requests.with(request, "false");
+            this.successTimes = request == null ? null : requests.with(request, "true");
+            this.failureTimes = request == null ? null : requests.with(request, "false");
         }
 
         @Override
         public long recordStarted() {
-            begun.inc();
+            startedCount.inc();
             return times == null && unaryName.isEmpty() ? 0 : System.nanoTime();
         }
 
         @Override
-        public void recordHandled(int code, long mark) {
+        public void recordHandled(int code, long startNanos) {
             byCode.get(code).inc();
-            if (mark == 0) return;
-            long nanos = System.nanoTime() - mark;
+            if (startNanos == 0) return;
+            long nanos = System.nanoTime() - startNanos;
             if (times != null) times.observe(nanosToSeconds(nanos));
-            var ended = code == 0 ? answered : refused;
-            if (ended != null) ended.observe(nanosToSeconds(nanos));
-            if (!unaryName.isEmpty() && nanos > slowUnary.toNanos()) tooSlow(code, nanos);
+            var requestTimes = code == 0 ? successTimes : failureTimes;
+            if (requestTimes != null) requestTimes.observe(nanosToSeconds(nanos));
+            if (!unaryName.isEmpty() && nanos > slowUnary.toNanos()) logSlow(code, nanos);
         }
 
         @Override
@@ -220,7 +221,7 @@ final class ApiMeters implements ApiMetrics {
         }
 
         /** Logs a slow call, without its request (spec OP-91). */
-        private void tooSlow(int code, long nanos) {
+        private void logSlow(int code, long nanos) {
             log.atWarn()
                     .addKeyValue("time spent", Duration.ofNanos(nanos))
                     .addKeyValue("response type", unaryName)

@@ -22,7 +22,7 @@ final class MemberGauges {
     private final MemoryGauges memory;
     private final AtomicReference<@Nullable MemberApi> member = new AtomicReference<>();
 
-    private volatile @Nullable GaugeDataPoint shownVersion;
+    private volatile @Nullable GaugeDataPoint exportedVersion;
 
     MemberGauges(MetricRegistry registry, NodeConfig config) {
         this.registry = registry;
@@ -30,7 +30,7 @@ final class MemberGauges {
         this.alarms = new AlarmGauges(registry);
         this.memory = new MemoryGauges(registry);
         registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
-                .set((double) config.history().quotaBytes());
+                .set((double) config.storage().quotaBytes());
         registry.gauges(
                         "etcd_server_version",
                         "The etcd version that this server is compatible with.",
@@ -45,44 +45,44 @@ final class MemberGauges {
         config.gates()
                 .forEach((gate, on) ->
                         gates.with(gate.name(), gate.stage().name()).set(on ? 1 : 0));
-        raft();
-        store();
+        registerRaftGauges();
+        registerStoreGauges();
     }
 
-    private void raft() {
-        reading(
+    private void registerRaftGauges() {
+        registerGauge(
                 "etcd_server_has_leader",
                 "Whether a leader is known.",
                 m -> m.status().hasLeader() ? 1 : 0);
-        reading(
+        registerGauge(
                 "etcd_server_is_leader",
                 "Whether this member is the leader.",
                 m -> m.status().isLeader() ? 1 : 0);
-        reading("etcd_server_is_learner", "Whether this member is a learner.", MemberGauges::isLearner);
-        reading("etcd_server_proposals_committed_total", "Commit index.", m ->
+        registerGauge("etcd_server_is_learner", "Whether this member is a learner.", MemberGauges::isLearner);
+        registerGauge("etcd_server_proposals_committed_total", "Commit index.", m ->
                 (double) m.status().commitIndex());
-        reading("etcd_server_proposals_applied_total", "Applied index.", m ->
+        registerGauge("etcd_server_proposals_applied_total", "Applied index.", m ->
                 (double) m.state().appliedIndex());
-        reading("etcd_server_proposals_pending", "Proposals waiting for commit.", MemberApi::pendingProposals);
+        registerGauge("etcd_server_proposals_pending", "Proposals waiting for commit.", MemberApi::pendingProposals);
     }
 
-    private void store() {
-        counting("etcd_mvcc_range_total", "Ranges read.", OperationCounters::ranges);
-        counting("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
-        counting("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
-        counting("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
-        reading("etcd_debugging_mvcc_total_put_size_in_bytes", "Total size of the keys and values put.", m ->
+    private void registerStoreGauges() {
+        registerCounter("etcd_mvcc_range_total", "Ranges read.", OperationCounters::ranges);
+        registerCounter("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
+        registerCounter("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
+        registerCounter("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
+        registerGauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Total size of the keys and values put.", m ->
                 (double) m.state().store().operations().putBytes());
-        reading("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m ->
+        registerGauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m ->
                 (double) m.state().dbSizeBytes());
-        reading("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store that is logically in use.", m ->
+        registerGauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store that is logically in use.", m ->
                 (double) m.state().dbSizeInUseBytes());
         registry.gauge("etcd_mvcc_db_open_read_transactions", "Always 0: reads do not open backend transactions.");
-        reading("etcd_debugging_mvcc_keys_total", "Live keys.", m ->
+        registerGauge("etcd_debugging_mvcc_keys_total", "Live keys.", m ->
                 (double) m.state().store().keyCount());
-        reading("etcd_debugging_mvcc_current_revision", "Current revision.", m ->
+        registerGauge("etcd_debugging_mvcc_current_revision", "Current revision.", m ->
                 (double) m.state().store().revision());
-        reading("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m ->
+        registerGauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m ->
                 (double) m.state().store().compactedRevision());
         registry.gauge("etcd_debugging_mvcc_pending_events_total", "Always 0: pending watch events are not counted.");
         registry.gauge("etcd_disk_defrag_inflight", "Always 0: defragmentation is not tracked.");
@@ -97,31 +97,31 @@ final class MemberGauges {
     }
 
     /** Binds the gauges to the running member. */
-    void show(MemberApi running) {
+    void bind(MemberApi running) {
         member.set(running);
         registry.gauges("etcd_server_id", "ID of this member.", "server_id")
                 .with(MemberIds.hex(running.memberId()))
                 .set(1);
         var versions = registry.gauges("etcd_cluster_version", "Version of the cluster.", "cluster_version");
-        registry.beforeShowing(() -> showVersion(running, versions));
-        registry.beforeShowing(() -> peers.update(running));
-        registry.beforeShowing(() -> alarms.update(running));
-        registry.beforeShowing(() -> memory.update(running.memory()));
+        registry.beforeScrape(() -> updateVersion(running, versions));
+        registry.beforeScrape(() -> peers.update(running));
+        registry.beforeScrape(() -> alarms.update(running));
+        registry.beforeScrape(() -> memory.update(running.memory()));
     }
 
     /**
      * Reports 1 for the current cluster version and 0 for earlier ones. The version is decided after startup and can
      * change (spec operations.md §8.1).
      */
-    private void showVersion(MemberApi running, MetricFamily<GaugeDataPoint> versions) {
+    private void updateVersion(MemberApi running, MetricFamily<GaugeDataPoint> versions) {
         var full = running.state().members().clusterVersion();
         if (full == null) return;
         var minor = full.substring(0, full.lastIndexOf('.'));
         var gauge = versions.with(minor);
-        if (gauge.equals(shownVersion)) return;
-        if (shownVersion != null) shownVersion.set(0);
+        if (gauge.equals(exportedVersion)) return;
+        if (exportedVersion != null) exportedVersion.set(0);
         gauge.set(1);
-        shownVersion = gauge;
+        exportedVersion = gauge;
     }
 
     private static double isLearner(MemberApi member) {
@@ -129,16 +129,16 @@ final class MemberGauges {
         return self != null && self.getIsLearner() ? 1 : 0;
     }
 
-    private void counting(String name, String help, ToLongFunction<OperationCounters> count) {
-        registry.counter(name, help, ofTheMember(m ->
+    private void registerCounter(String name, String help, ToLongFunction<OperationCounters> count) {
+        registry.counter(name, help, fromMember(m ->
                 (double) count.applyAsLong(m.state().store().operations())));
     }
 
-    private void reading(String name, String help, ToDoubleFunction<MemberApi> read) {
-        registry.gauge(name, help, ofTheMember(read));
+    private void registerGauge(String name, String help, ToDoubleFunction<MemberApi> read) {
+        registry.gauge(name, help, fromMember(read));
     }
 
-    private DoubleSupplier ofTheMember(ToDoubleFunction<MemberApi> read) {
+    private DoubleSupplier fromMember(ToDoubleFunction<MemberApi> read) {
         return () -> {
             var running = member.get();
             return running == null ? 0 : read.applyAsDouble(running);

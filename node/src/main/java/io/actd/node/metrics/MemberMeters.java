@@ -159,11 +159,11 @@ final class MemberMeters implements MemberMetrics {
     public void applied(String op, boolean success, long nanos) {
         var usual = success ? applied.get(op) : null;
         (usual != null ? usual : apply.with("v3", op, Boolean.toString(success))).observe(nanosToSeconds(nanos));
-        if (nanos > slowApply.toNanos()) tooSlow(op, nanos);
+        if (nanos > slowApply.toNanos()) logSlow(op, nanos);
     }
 
     /** Spec OP-91. */
-    private void tooSlow(String op, long nanos) {
+    private void logSlow(String op, long nanos) {
         slowApplies.inc();
         log.atWarn()
                 .addKeyValue("took", Duration.ofNanos(nanos))

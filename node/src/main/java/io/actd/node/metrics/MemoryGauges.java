@@ -15,10 +15,10 @@ final class MemoryGauges {
     }
 
     void update(MemoryBudgets memory) {
-        for (var holder : Budget.values()) {
-            var share = memory.of(holder);
-            held.with(holder.label()).set((double) share.usedBytes());
-            limits.with(holder.label()).set((double) share.limitBytes());
+        for (var budget : Budget.values()) {
+            var share = memory.of(budget);
+            held.with(budget.label()).set((double) share.usedBytes());
+            limits.with(budget.label()).set((double) share.limitBytes());
         }
     }
 }

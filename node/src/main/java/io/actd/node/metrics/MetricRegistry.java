@@ -125,7 +125,7 @@ final class MetricRegistry {
     }
 
     /** Runs the action before each scrape. */
-    void beforeShowing(Runnable action) {
+    void beforeScrape(Runnable action) {
         updates.add(action);
     }
 

@@ -10,7 +10,7 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All metrics of a node. The API layer, the peer network and the member record into it; {@link #show} adds the member's
+ * All metrics of a node. The API layer, the peer network and the member record into it; {@link #bind} adds the member's
  * state.
  */
 public final class NodeMetrics {
@@ -54,12 +54,12 @@ public final class NodeMetrics {
     }
 
     /** Registers the counter of dropped audit log lines. */
-    public void showAudit(DoubleSupplier dropped) {
+    public void bindAuditLog(DoubleSupplier dropped) {
         registry.counter("actd_audit_dropped_total", "Audit log lines dropped.", dropped);
     }
 
     /** Binds the gauges of the member's state, which report 0 until then. */
-    public void show(MemberApi running) {
-        gauges.show(running);
+    public void bind(MemberApi running) {
+        gauges.bind(running);
     }
 }

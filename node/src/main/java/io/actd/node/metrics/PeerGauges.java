@@ -11,12 +11,12 @@ import java.util.Set;
 final class PeerGauges {
     private final MetricFamily<GaugeDataPoint> active;
     private final MetricFamily<GaugeDataPoint> known;
-    private final MetricFamily<CounterDataPoint> breaks;
-    private final Set<Long> shown = new HashSet<>();
+    private final MetricFamily<CounterDataPoint> disconnects;
+    private final Set<Long> exported = new HashSet<>();
 
     PeerGauges(MetricRegistry registry) {
         active = registry.gauges("etcd_network_active_peers", "Whether the peer is connected.", "Local", "Remote");
-        breaks = registry.counters(
+        disconnects = registry.counters(
                 "etcd_network_disconnected_peers_total", "Disconnections of the peer.", "Local", "Remote");
         known = registry.gauges(
                 "etcd_network_known_peers", "Whether the peer is a member of the cluster.", "Local", "Remote");
@@ -29,14 +29,14 @@ final class PeerGauges {
         for (var other : member.state().members().all()) {
             if (other.getID() != member.memberId()) now.add(other.getID());
         }
-        shown.addAll(now);
-        for (long peer : shown) {
+        exported.addAll(now);
+        for (long peer : exported) {
             var remote = MemberIds.hex(peer);
             known.with(local, remote).set(now.contains(peer) ? 1 : 0);
-            var broken = breaks.with(local, remote);
-            broken.inc(Math.max(0, member.connections().disconnects(peer) - broken.getLongValue()));
-            boolean speaks = now.contains(peer) && member.connections().isConnected(peer);
-            active.with(local, remote).set(speaks ? 1 : 0);
+            var disconnectCount = disconnects.with(local, remote);
+            disconnectCount.inc(Math.max(0, member.connections().disconnects(peer) - disconnectCount.getLongValue()));
+            boolean connected = now.contains(peer) && member.connections().isConnected(peer);
+            active.with(local, remote).set(connected ? 1 : 0);
         }
     }
 }

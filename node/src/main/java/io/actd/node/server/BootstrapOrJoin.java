@@ -45,77 +45,77 @@ import org.slf4j.LoggerFactory;
  */
 final class BootstrapOrJoin {
     /** The identity of this member, and the cluster incarnation that its WAL will belong to. */
-    record Arrived(MemberIdentity identity, Incarnation history) {}
+    record Result(MemberIdentity identity, Incarnation incarnation) {}
 
-    private record Heard(String from, int round, DescribeResponse answer) {}
+    private record PeerResponse(String from, int round, DescribeResponse response) {}
 
-    private record MemberOfHistory(long history, long memberId) {}
+    private record MemberKey(long incarnation, long memberId) {}
 
     private static final Logger log = LoggerFactory.getLogger(BootstrapOrJoin.class);
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** The poll interval once all members have responded and only need to learn that from each other. */
-    private static final Duration ASK_SOON = Duration.ofMillis(10);
+    private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(10);
 
-    private static final Duration SAY_AGAIN = Duration.ofSeconds(10);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     private static final String WAITING = "waiting for other members: ";
 
     private final InitialCluster cluster;
-    private final ClusterDirectoryClient enquiry;
+    private final ClusterDirectoryClient directoryClient;
     private final long disk;
     /** False if this member has belonged to a cluster, and so must not bootstrap another. */
-    private final boolean mayFound;
+    private final boolean mayBootstrap;
 
-    private final MemberIdentity founder;
-    private final BootstrapProtocol founding;
-    private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
+    private final MemberIdentity bootstrapIdentity;
+    private final BootstrapProtocol protocol;
+    private final BlockingQueue<PeerResponse> responses = new LinkedBlockingQueue<>();
     /** The peers with a request in flight, each identified by its first URL. */
-    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
     /** For each peer that responded to the last request, the URL at which it did. */
     private final Map<String, String> respondedAt = new ConcurrentHashMap<>();
 
     private final PeerIncarnations peers;
     /** The members with this member's URLs that, according to some peer, have run with another disk. */
-    private final Set<MemberOfHistory> ranBefore = new HashSet<>();
+    private final Set<MemberKey> ranBefore = new HashSet<>();
 
-    private long saidNanos = System.nanoTime();
-    private volatile String obstacle = "";
+    private long loggedNanos = System.nanoTime();
+    private volatile String waitReason = "";
     /**
      * The ID of the member that this disk asks to be registered for, because it has no disk yet or lost it; 0 while
      * unknown.
      */
-    private volatile long seat;
+    private volatile long claimedMemberId;
 
     /**
      * @param disk the ID of this member's disk, which has no WAL
-     * @param mayFound false if the member has lost its WAL, so its cluster is known to exist
+     * @param mayBootstrap false if the member has lost its WAL, so its cluster is known to exist
      */
-    BootstrapOrJoin(InitialCluster cluster, ClusterDirectoryClient enquiry, long disk, boolean mayFound) {
-        this.mayFound = mayFound;
+    BootstrapOrJoin(InitialCluster cluster, ClusterDirectoryClient directoryClient, long disk, boolean mayBootstrap) {
+        this.mayBootstrap = mayBootstrap;
         this.cluster = cluster;
-        this.enquiry = enquiry;
+        this.directoryClient = directoryClient;
         this.disk = disk;
-        this.founder = cluster.founded();
+        this.bootstrapIdentity = cluster.bootstrapIdentity();
         this.peers = new PeerIncarnations(
-                cluster.others().stream().map(List::getFirst).toList());
-        var members = founder.all().stream().map(Member::getID).collect(Collectors.toSet());
-        this.founding = new BootstrapProtocol(founder.clusterId(), self(), disk, members);
+                cluster.peerUrls().stream().map(List::getFirst).toList());
+        var members = bootstrapIdentity.members().stream().map(Member::getID).collect(Collectors.toSet());
+        this.protocol = new BootstrapProtocol(bootstrapIdentity.clusterId(), self(), disk, members);
     }
 
     private long self() {
-        return founder.self().getID();
+        return bootstrapIdentity.self().getID();
     }
 
     /** Returns the response to peers that query this member before it has a WAL. Thread-safe. */
-    DescribeResponse answer() {
-        if (!mayFound) return NotReady.INSTANCE;
+    DescribeResponse response() {
+        if (!mayBootstrap) return NotReady.INSTANCE;
         // The requesting peer is evidently up, so query the silent peers now instead of at the next poll.
-        cluster.others().stream()
+        cluster.peerUrls().stream()
                 .filter(urls -> !respondedAt.containsKey(urls.getFirst()))
-                .forEach(this::askLater);
-        return founding.response();
+                .forEach(this::queryAsync);
+        return protocol.response();
     }
 
     /**
@@ -123,43 +123,43 @@ final class BootstrapOrJoin {
      *
      * @throws StartupException if it cannot be a member of the cluster
      */
-    Arrived settle() throws StartupException {
-        askAll();
-        while (!founding.isBootstrapped()) {
+    Result resolve() throws StartupException {
+        queryPeers();
+        while (!protocol.isBootstrapped()) {
             var next = next();
-            var arrived = next == null ? null : hear(next);
-            if (arrived != null) return arrived;
-            if (next == null) askAll();
+            var result = next == null ? null : onResponse(next);
+            if (result != null) return result;
+            if (next == null) queryPeers();
             logWaiting();
         }
-        return new Arrived(founder, founding.incarnation(System.currentTimeMillis()));
+        return new Result(bootstrapIdentity, protocol.incarnation(System.currentTimeMillis()));
     }
 
-    private @Nullable Heard next() throws StartupException {
-        var pause = founding.missing().isEmpty() ? ASK_SOON : ASK_AGAIN;
+    private @Nullable PeerResponse next() throws StartupException {
+        var pause = protocol.missing().isEmpty() ? FAST_POLL_INTERVAL : POLL_INTERVAL;
         try {
-            return heard.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
+            return responses.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             throw new StartupException("interrupted", e);
         }
     }
 
-    private @Nullable Arrived hear(Heard next) throws StartupException {
+    private @Nullable Result onResponse(PeerResponse next) throws StartupException {
         var from = next.from();
-        switch (next.answer()) {
+        switch (next.response()) {
             case NotReady notReady -> peers.onResponse(from, 0);
             // Whether its cluster has this member's URLs is not known yet, so it counts regardless of its cluster ID.
             case Starting starting ->
                 peers.onResponse(from, starting.incarnation().id());
             case Bootstrapping other -> {
                 peers.onResponse(from, 0);
-                if (other.clusterId() != founder.clusterId()) otherCluster(from, other.clusterId());
-                if (mayFound) founding.onResponse(next.round(), other);
-                if (next.round() != founding.round()) askAll();
+                if (other.clusterId() != bootstrapIdentity.clusterId()) onClusterIdMismatch(from, other.clusterId());
+                if (mayBootstrap) protocol.onResponse(next.round(), other);
+                if (next.round() != protocol.round()) queryPeers();
             }
             case Described described -> {
-                founding.onPeerBootstrapped(described.cluster().incarnation().initialDisks());
-                if (!founding.isBootstrapped()) return onDescribed(from, described);
+                protocol.onPeerBootstrapped(described.cluster().incarnation().initialDisks());
+                if (!protocol.isBootstrapped()) return onDescribed(from, described);
             }
         }
         return null;
@@ -168,15 +168,15 @@ final class BootstrapOrJoin {
     // ---- joining an existing cluster
 
     /** Returns whether the flags can refer to this cluster, and logs a mismatch. */
-    private boolean isOwnCluster(String from, long clusterId, Incarnation history) {
-        boolean own = cluster.isToJoin()
-                || clusterId == founder.clusterId()
-                || history.initialDisks().containsKey(self());
-        if (!own) otherCluster(from, clusterId);
+    private boolean isOwnCluster(String from, long clusterId, Incarnation incarnation) {
+        boolean own = cluster.isExisting()
+                || clusterId == bootstrapIdentity.clusterId()
+                || incarnation.initialDisks().containsKey(self());
+        if (!own) onClusterIdMismatch(from, clusterId);
         return own;
     }
 
-    private @Nullable Arrived onDescribed(String from, Described described) throws StartupException {
+    private @Nullable Result onDescribed(String from, Described described) throws StartupException {
         var running = described.cluster();
         if (!isOwnCluster(from, running.id(), running.incarnation())) {
             // A restore with different flags changes the cluster ID. A cluster that has this member's URLs may hold the
@@ -187,15 +187,15 @@ final class BootstrapOrJoin {
         peers.onResponse(from, running.incarnationId());
         var own = cluster.self(running);
         if (own != null && running.diskStatus(own, disk) == ClusterDescription.DiskStatus.MISMATCH) {
-            ranBefore.add(new MemberOfHistory(running.incarnationId(), own.getID()));
+            ranBefore.add(new MemberKey(running.incarnationId(), own.getID()));
         }
         if (peers.mayJoin(running.incarnationId(), described.hasLeader())) return join(from, described, own);
-        var histories = peers.incarnations();
-        if (histories.size() > 1) {
-            seat = 0;
-            obstructed(
+        var incarnations = peers.incarnations();
+        if (incarnations.size() > 1) {
+            claimedMemberId = 0;
+            setWaitReason(
                     "the other members belong to different cluster incarnations, so this member joins none of them: "
-                            + String.join("; ", histories)
+                            + String.join("; ", incarnations)
                             + ". Start the members of the wrong incarnation with empty data directories, or stop them and restart this member");
         }
         return null;
@@ -204,27 +204,25 @@ final class BootstrapOrJoin {
     /**
      * @param own the member that has this member's peer URLs, if any
      */
-    private @Nullable Arrived join(String from, Described described, @Nullable Member own) throws StartupException {
+    private @Nullable Result join(String from, Described described, @Nullable Member own) throws StartupException {
         var running = described.cluster();
         if (own == null) {
             if (described.removed())
                 throw new StartupException(String.valueOf(new MemberRemovedException().getMessage()));
-            if (cluster.isToJoin()) return joinAsAdded(running);
-            obstructed("the cluster at " + from + " has no member with the peer URLs of this one; add it with "
+            if (cluster.isExisting()) return joinAsAdded(running);
+            setWaitReason("the cluster at " + from + " has no member with the peer URLs of this one; add it with "
                     + "\"etcdctl member add\"");
             return null;
         }
         return switch (running.diskStatus(own, disk)) {
-            case REGISTERED -> arrived(cluster.joined(running, own), running);
+            case REGISTERED -> joinResult(cluster.joinIdentity(running, own), running);
             // A second restore of the same backup has the same incarnation ID, but no record that this member ran.
             case FIRST ->
-                ranBefore.contains(new MemberOfHistory(running.incarnationId(), own.getID()))
-                        ? null
-                        : joinAsAdded(running);
+                ranBefore.contains(new MemberKey(running.incarnationId(), own.getID())) ? null : joinAsAdded(running);
             case AWAITING_REGISTRATION -> {
                 checkAdded(running);
-                seat = own.getID();
-                askAll();
+                claimedMemberId = own.getID();
+                queryPeers();
                 yield null;
             }
             case MISMATCH -> {
@@ -244,12 +242,12 @@ final class BootstrapOrJoin {
         var lost = "member " + id + " has already been bootstrapped, and its data is not here: its disk was lost";
         // The cluster version must support this feature, and cannot be raised while this member is down. Initial
         // members that recorded their disk IDs always support it.
-        boolean unable = running.incarnation().initialDisks().isEmpty()
+        boolean unsupported = running.incarnation().initialDisks().isEmpty()
                 && !running.version().isEmpty()
                 && !ServerVersion.parse(running.version()).has(Feature.LOST_DISKS_REPLACED);
-        if (unable || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
-        seat = own.getID();
-        obstructed(lost + "; waiting for a quorum of the other members to replace it with this disk");
+        if (unsupported || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
+        claimedMemberId = own.getID();
+        setWaitReason(lost + "; waiting for a quorum of the other members to replace it with this disk");
     }
 
     private static String remedy(ClusterDescription running, Member own) {
@@ -263,13 +261,13 @@ final class BootstrapOrJoin {
     }
 
     /** Joins as a member that was added before it was started (spec OP-35). */
-    private Arrived joinAsAdded(ClusterDescription running) throws StartupException {
-        return arrived(checkAdded(running), running);
+    private Result joinAsAdded(ClusterDescription running) throws StartupException {
+        return joinResult(checkAdded(running), running);
     }
 
     private MemberIdentity checkAdded(ClusterDescription running) throws StartupException {
         try {
-            var identity = cluster.joined(running);
+            var identity = cluster.joinIdentity(running);
             if (isNewer(running.version())) throw new StartupException("incompatible with current running cluster");
             return identity;
         } catch (ConfigException e) {
@@ -277,7 +275,7 @@ final class BootstrapOrJoin {
         }
     }
 
-    private static Arrived arrived(MemberIdentity identity, ClusterDescription running) {
+    private static Result joinResult(MemberIdentity identity, ClusterDescription running) {
         log.atInfo()
                 .addKeyValue("cluster-id", MemberIds.hex(running.id()))
                 .addKeyValue(
@@ -287,8 +285,8 @@ final class BootstrapOrJoin {
                                 .map(MemberIds::hex)
                                 .toList())
                 .log("found the cluster to join");
-        var history = running.incarnation();
-        return new Arrived(identity, history.id() == 0 ? Incarnation.legacy(running.id()) : history);
+        var incarnation = running.incarnation();
+        return new Result(identity, incarnation.id() == 0 ? Incarnation.legacy(running.id()) : incarnation);
     }
 
     /** Returns whether the cluster has a newer version, whose entries this member might not understand (spec OP-35). */
@@ -298,33 +296,33 @@ final class BootstrapOrJoin {
 
     // ---- waiting
 
-    private void otherCluster(String from, long id) {
-        obstructed("cluster ID mismatch: " + from + " is of " + MemberIds.hex(id) + ", this member of "
-                + MemberIds.hex(founder.clusterId()));
+    private void onClusterIdMismatch(String from, long id) {
+        setWaitReason("cluster ID mismatch: " + from + " is of " + MemberIds.hex(id) + ", this member of "
+                + MemberIds.hex(bootstrapIdentity.clusterId()));
     }
 
-    private void obstructed(String by) {
-        if (by.equals(obstacle)) return;
-        obstacle = by;
-        log.warn(by);
+    private void setWaitReason(String reason) {
+        if (reason.equals(waitReason)) return;
+        waitReason = reason;
+        log.warn(reason);
     }
 
     private void logWaiting() {
         long now = System.nanoTime();
-        if (now - saidNanos < SAY_AGAIN.toNanos()) return;
-        saidNanos = now;
+        if (now - loggedNanos < LOG_INTERVAL.toNanos()) return;
+        loggedNanos = now;
         var errors = peers.errors();
         if (!errors.isEmpty()) {
             log.atWarn().addKeyValue("errors", errors).log("cannot fetch cluster info from peer urls; retrying");
         }
         log.atWarn()
                 .addKeyValue("waiting-for", missing())
-                .addKeyValue("reason", obstacle)
-                .log(WAITING + need());
+                .addKeyValue("reason", waitReason)
+                .log(WAITING + requirement());
     }
 
-    private String need() {
-        if (!mayFound) return "a quorum must register this member's new disk";
+    private String requirement() {
+        if (!mayBootstrap) return "a quorum must register this member's new disk";
         return peers.incarnations().isEmpty()
                 ? "bootstrapping needs all initial members"
                 : "a cluster without a leader is joined only when all members that accept connections have responded";
@@ -332,8 +330,8 @@ final class BootstrapOrJoin {
 
     /** Returns the name and peer URLs of each member that has not responded, sorted by name. */
     private List<String> missing() {
-        var missing = founding.missing();
-        return founder.all().stream()
+        var missing = protocol.missing();
+        return bootstrapIdentity.members().stream()
                 .filter(member -> missing.contains(member.getID()))
                 .map(member -> member.getName() + "=" + String.join(",", member.getPeerURLsList()))
                 .sorted()
@@ -341,30 +339,30 @@ final class BootstrapOrJoin {
     }
 
     /** Describes for the operator which members are awaited, and why. Thread-safe. */
-    String obstacle() {
-        return obstacle.isEmpty() ? WAITING + need() + ": " + String.join(" ", missing()) : obstacle;
+    String waitReason() {
+        return waitReason.isEmpty() ? WAITING + requirement() + ": " + String.join(" ", missing()) : waitReason;
     }
 
     // ---- requests
 
-    private void askAll() {
-        cluster.others().forEach(this::askLater);
+    private void queryPeers() {
+        cluster.peerUrls().forEach(this::queryAsync);
     }
 
     /** Queries each peer on its own thread, so that a slow peer does not delay the others. */
-    private void askLater(List<String> urls) {
+    private void queryAsync(List<String> urls) {
         var peer = urls.getFirst();
-        if (!asked.add(peer)) return;
-        int round = founding.round();
+        if (!inFlight.add(peer)) return;
+        int round = protocol.round();
         Thread.startVirtualThread(() -> {
-            var answer = ask(peer, urls);
-            asked.remove(peer);
-            if (answer != null) heard.add(new Heard(peer, round, answer));
+            var response = query(peer, urls);
+            inFlight.remove(peer);
+            if (response != null) responses.add(new PeerResponse(peer, round, response));
         });
     }
 
     /** Tries the peer's URLs in turn, starting with the last one that worked. Returns null if none responds. */
-    private @Nullable DescribeResponse ask(String peer, List<String> urls) {
+    private @Nullable DescribeResponse query(String peer, List<String> urls) {
         var connected = new AtomicBoolean();
         Runnable onConnected = () -> {
             connected.set(true);
@@ -374,18 +372,14 @@ final class BootstrapOrJoin {
         int first = urls.indexOf(respondedAt.getOrDefault(peer, peer));
         for (int i = 0; i < urls.size(); i++) {
             var url = urls.get((first + i) % urls.size());
-            long wanted = seat;
+            long wanted = claimedMemberId;
             try {
-                var answer = enquiry.ask(
-                                url,
-                                wanted == 0 ? self() : wanted,
-                                wanted == 0 ? 0 : disk,
-                                REQUEST_TIMEOUT,
-                                onConnected)
+                var response = directoryClient
+                        .ask(url, wanted == 0 ? self() : wanted, wanted == 0 ? 0 : disk, REQUEST_TIMEOUT, onConnected)
                         .toCompletableFuture()
                         .join();
                 respondedAt.put(peer, url);
-                return answer;
+                return response;
             } catch (CompletionException e) {
                 errors.add(
                         e.getCause() instanceof TimeoutException

@@ -19,7 +19,7 @@ final class ClientWriteDetector {
     private ClientWriteDetector() {}
 
     /** Returns whether a running member has applied a client write. The result may be outdated immediately. */
-    static boolean areIn(StateMachine state) {
+    static boolean hasWrites(StateMachine state) {
         return state.store().revision() > 1
                 || !state.auth().userNames().isEmpty()
                 || !state.auth().roleNames().isEmpty()
@@ -30,15 +30,15 @@ final class ClientWriteDetector {
      * Returns true unless the WAL of a stopped member is complete and provably contains no client write. Does blocking
      * I/O.
      */
-    static boolean mayBeIn(Disk disk, Path walDir) {
+    static boolean mayHaveWrites(Disk disk, Path walDir) {
         try {
-            return Wal.exists(disk, walDir) && mayBeIn(Wal.read(disk, walDir));
+            return Wal.exists(disk, walDir) && mayHaveWrites(Wal.read(disk, walDir));
         } catch (WalWriteException | CorruptWalException e) {
             return true;
         }
     }
 
-    static boolean mayBeIn(WalRecovery log) {
+    static boolean mayHaveWrites(WalRecovery log) {
         // The bootstrap's conf changes come first. A client's would follow the empty entry of the first leader.
         return log.snapshot().index() > 0
                 || !log.entries().stream()

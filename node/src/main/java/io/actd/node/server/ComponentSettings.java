@@ -45,39 +45,39 @@ final class ComponentSettings {
      * the membership is loaded, and a restart may lack {@code --initial-advertise-peer-urls}.
      */
     static List<String> arteryUrls(NodeConfig config) {
-        var advertised = config.places().advertisedPeers().stream()
+        var advertised = config.urls().advertisedPeers().stream()
                 .filter(url -> !url.text().equals(DEFAULT_PEER_URL));
-        var listened = config.places().peers().stream()
+        var listened = config.urls().peers().stream()
                 .filter(url -> !url.host().matches("[0.:]*"))
                 .sorted(Comparator.comparing(url -> url.host().matches("localhost|127\\..*|::1")));
         return Stream.concat(advertised, listened).map(Url::text).toList();
     }
 
     static MemberConfig member(NodeConfig config, MemberIdentity identity) {
-        var timing = config.timing();
-        var history = config.history();
+        var timing = config.raft();
+        var incarnation = config.storage();
         return new MemberConfig(
                 identity.self(),
                 identity.clusterId(),
                 identity.start(),
-                identity.all(),
+                identity.members(),
                 config.dataDir(),
                 config.walDir(),
-                history.maxWals(),
+                incarnation.maxWals(),
                 timing.heartbeat(),
                 timing.electionTimeout(),
                 timing.preVote(),
-                timing.headStart(),
-                history.snapshotCount(),
-                history.catchupEntries(),
-                history.quotaBytes(),
-                history.diskReserveBytes(),
+                timing.initialTickAdvance(),
+                incarnation.snapshotCount(),
+                incarnation.catchupEntries(),
+                incarnation.quotaBytes(),
+                incarnation.diskReserveBytes(),
                 config.limits().maxRequestBytes(),
                 config.limits().watchProgressInterval(),
-                config.leaseCheckpoints(),
-                history.compactionBatchRows(),
-                history.compactionPause(),
-                history.autoCompaction(),
+                config.leaseCheckpointInterval(),
+                incarnation.compactionBatchLimit(),
+                incarnation.compactionPause(),
+                incarnation.autoCompaction(),
                 config.reconfiguration(),
                 ServerVersion.CURRENT.toString(),
                 config.corruptionChecks());
@@ -89,17 +89,17 @@ final class ComponentSettings {
                 Version.ETCD,
                 limits.maxRequestBytes(),
                 limits.maxTxnOps(),
-                config.history().quotaBytes(),
+                config.storage().quotaBytes(),
                 limits.maxConcurrentStreams(),
                 limits.maxConnectionsPerAddress(),
-                config.timing().electionTimeout(),
+                config.raft().electionTimeout(),
                 limits.pingInterval(),
                 limits.pingTimeout(),
                 limits.corsOrigins(),
                 limits.hostWhitelist(),
                 limits.learnerReads(),
                 limits.gateway(),
-                security.logins(),
+                security.auth(),
                 audit(config, security));
     }
 

@@ -44,14 +44,14 @@ final class DataDir {
      * that: a second member that merely opens and closes a file would release the process's lock on it (POSIX
      * {@code fcntl}).
      */
-    static void claim(Path dataDir, ShutdownThread lifetime) throws StartupException {
+    static void claim(Path dataDir, ShutdownThread shutdownThread) throws StartupException {
         try {
             var real = dataDir.toRealPath();
             if (!CLAIMED.add(real)) {
                 throw new StartupException(
                         "data directory \"" + dataDir + "\" is locked by another member in this process");
             }
-            lifetime.onClose(() -> CLAIMED.remove(real));
+            shutdownThread.onClose(() -> CLAIMED.remove(real));
         } catch (IOException e) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
         }
@@ -154,7 +154,7 @@ final class DataDir {
     }
 
     /** Returns the metadata of the WAL if one exists, in which case this is a restart (spec OP-32, OP-37). */
-    static Optional<WalMetadata> owner(Disk disk, Path walDir) throws StartupException {
+    static Optional<WalMetadata> readWalMetadata(Disk disk, Path walDir) throws StartupException {
         try {
             return Wal.exists(disk, walDir) ? Optional.of(Wal.readMetadata(disk, walDir)) : Optional.empty();
         } catch (WalWriteException | CorruptWalException e) {

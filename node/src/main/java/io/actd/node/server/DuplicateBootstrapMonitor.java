@@ -35,7 +35,7 @@ final class DuplicateBootstrapMonitor {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_REQUESTS = 16;
 
-    private final ClusterDirectoryClient enquiry;
+    private final ClusterDirectoryClient directoryClient;
     private final NodeConfig config;
     private final Environment environment;
     private final BooleanSupplier isReady;
@@ -44,9 +44,12 @@ final class DuplicateBootstrapMonitor {
 
     /** @param isReady whether the member has applied the log with which it started */
     DuplicateBootstrapMonitor(
-            ClusterDirectoryClient enquiry, NodeConfig config, Environment environment, BooleanSupplier isReady) {
+            ClusterDirectoryClient directoryClient,
+            NodeConfig config,
+            Environment environment,
+            BooleanSupplier isReady) {
         this.isReady = isReady;
-        this.enquiry = enquiry;
+        this.directoryClient = directoryClient;
         this.config = config;
         this.environment = environment;
     }
@@ -62,8 +65,10 @@ final class DuplicateBootstrapMonitor {
     }
 
     /** Called when a member of another incarnation, with these peer URLs, tries to connect. Does not block. */
-    void onOtherHistory(MemberApi member, List<String> peerUrls) {
-        if (config.founding().forceNew() || detected.isDone() || !rule(member).isPossible()) return;
+    void onOtherIncarnation(MemberApi member, List<String> peerUrls) {
+        if (config.bootstrap().forceNew()
+                || detected.isDone()
+                || !detector(member).isPossible()) return;
         // Every initial member took part in the bootstrap. If one of them now has another incarnation, the fault is
         // with its disk.
         boolean known = member.state().members().all().stream()
@@ -71,30 +76,31 @@ final class DuplicateBootstrapMonitor {
         requests.values().removeIf(CompletableFuture::isDone);
         if (known) return;
         for (var peerUrl : peerUrls) {
-            if (requests.size() < MAX_REQUESTS) requests.computeIfAbsent(peerUrl, url -> ask(member, url));
+            if (requests.size() < MAX_REQUESTS) requests.computeIfAbsent(peerUrl, url -> query(member, url));
         }
     }
 
-    private CompletableFuture<Void> ask(MemberApi member, String url) {
-        return enquiry.ask(url, 0, REQUEST_TIMEOUT)
+    private CompletableFuture<Void> query(MemberApi member, String url) {
+        return directoryClient
+                .ask(url, 0, REQUEST_TIMEOUT)
                 .thenAcceptAsync(
                         response -> {
-                            if (response instanceof Described described) judge(member, url, described);
+                            if (response instanceof Described described) evaluate(member, url, described);
                         },
                         Thread::startVirtualThread) // may write a file
                 .exceptionally(failure -> null) // the peer's next handshake causes the next request
                 .toCompletableFuture();
     }
 
-    private DuplicateBootstrapDetector rule(MemberApi member) {
-        var history = member.disk().incarnation();
+    private DuplicateBootstrapDetector detector(MemberApi member) {
+        var incarnation = member.disk().incarnation();
         return new DuplicateBootstrapDetector(
                 member.clusterId(),
-                history,
+                incarnation,
                 member.disk().disk(),
                 member.state().membership().voters(),
                 Set.copyOf(ownUrls(member)),
-                Duration.ofMillis(environment.clock().epochMillis() - history.sinceMillis()));
+                Duration.ofMillis(environment.clock().epochMillis() - incarnation.sinceMillis()));
     }
 
     private static List<String> ownUrls(MemberApi member) {
@@ -102,11 +108,11 @@ final class DuplicateBootstrapMonitor {
         return self == null ? List.of() : self.getPeerURLsList();
     }
 
-    private synchronized void judge(MemberApi member, String from, Described described) {
+    private synchronized void evaluate(MemberApi member, String from, Described described) {
         boolean stops =
-                switch (rule(member).evidence(described)) {
+                switch (detector(member).evidence(described)) {
                     case NONE -> false;
-                    case STALE_PEER -> isReady.getAsBoolean() && !ClientWriteDetector.areIn(member.state());
+                    case STALE_PEER -> isReady.getAsBoolean() && !ClientWriteDetector.hasWrites(member.state());
                     case LIVE_CLUSTER -> true;
                 };
         if (!stops || detected.isDone()) return;
@@ -147,8 +153,8 @@ final class DuplicateBootstrapMonitor {
      * @param existing the content of its {@link MarkerFile#SUPERSEDED}
      * @throws StartupException if clients have written to this member: only the operator may discard those writes
      */
-    static NodeConfig rejoining(NodeConfig config, Disk disk, MarkerFile.Members existing) throws StartupException {
-        if (ClientWriteDetector.mayBeIn(disk, config.walDir())) {
+    static NodeConfig rejoinConfig(NodeConfig config, Disk disk, MarkerFile.Members existing) throws StartupException {
+        if (ClientWriteDetector.mayHaveWrites(disk, config.walDir())) {
             throw new StartupException(
                     "this member was started with an empty data directory and bootstrapped a cluster "
                             + "that exists already. It has accepted writes that the existing cluster does not have, so it serves "

@@ -13,14 +13,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 final class Guardian {
     /** Starts the member with this configuration. */
-    record Begin(MemberConfig config) {}
+    record Start(MemberConfig config) {}
 
     private Guardian() {}
 
-    /** Accepts {@link Begin} once, and {@link Member.Stop} at any time. */
+    /** Accepts {@link Start} once, and {@link Member.Stop} at any time. */
     static Behavior<Object> create(Function<MemberConfig, Behavior<Member.Command>> member) {
         return Behaviors.receive(Object.class)
-                .onMessage(Begin.class, begin -> member.apply(begin.config()).unsafeCast())
+                .onMessage(Start.class, start -> member.apply(start.config()).unsafeCast())
                 .onMessage(Member.Stop.class, Guardian::stop)
                 .build();
     }

@@ -21,10 +21,10 @@ public interface HostProcess {
     default void beforeServing(Runnable stop) {}
 
     /** Called at most once, when the member fails or is removed. Must not block. */
-    void ended(NodeExit exit, String reason);
+    void onExit(NodeExit exit, String reason);
 
     /** Returns the class loader for Pekko; empty for the loader of actd itself. */
-    default Optional<ClassLoader> classes() {
+    default Optional<ClassLoader> classLoader() {
         return Optional.empty();
     }
 

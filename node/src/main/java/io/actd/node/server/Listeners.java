@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class Listeners {
     private static final Logger log = LoggerFactory.getLogger(Listeners.class);
     /** The grace period for in-flight calls. A watch never finishes, so a longer one would only delay shutdown. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
     /** The metrics ports get the memory budgets of a heap of this size. */
     private static final long METRICS_HEAP_BYTES = 32 << 20;
@@ -51,8 +51,8 @@ final class Listeners {
     private final Security security;
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
-    /** Null until {@link #show} is called. */
-    private volatile @Nullable HttpEndpoints pages;
+    /** Null until {@link #bindMember} is called. */
+    private volatile @Nullable HttpEndpoints endpoints;
 
     private volatile boolean clientsOpen;
     private volatile boolean closing;
@@ -67,25 +67,25 @@ final class Listeners {
     /**
      * Opens the metrics and health ports, before the member is ready (spec OP-30).
      *
-     * @param obstacle the reason that {@code /health} reports until {@link #show} is called
+     * @param waitReason the reason that {@code /health} reports until {@link #bindMember} is called
      */
-    void openMetrics(Supplier<String> obstacle) throws StartupException {
-        var handler = new MetricsHandler(system, () -> pages, obstacle);
+    void openMetrics(Supplier<String> waitReason) throws StartupException {
+        var handler = new MetricsHandler(system, () -> endpoints, waitReason);
         var api = ComponentSettings.api(config, security);
         var limits = new ClientLimits(api.maxConnectionsPerAddress(), metrics.api());
         // Separate budgets, so that an overloaded member still responds to probes.
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
-        open(config.places().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
-        for (var url : config.places().management()) {
+        open(config.urls().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
+        for (var url : config.urls().management()) {
             var routes = PekkoManagement.get(system).getRoutes();
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
-            stopLater(await(url, server.bind(routes)));
+            stopOnClose(await(url, server.bind(routes)));
         }
     }
 
-    void show(MemberApi member) {
+    void bindMember(MemberApi member) {
         var api = ComponentSettings.api(config, security);
-        pages = new HttpEndpoints(
+        endpoints = new HttpEndpoints(
                 member, api, metrics.api(), SystemMaterializer.get(system).materializer(), null, this::isServing);
     }
 
@@ -94,15 +94,15 @@ final class Listeners {
         return clientsOpen && !closing;
     }
 
-    private void stopLater(ServerBinding binding) {
-        stops.add(() -> binding.terminate(GRACE).thenApply(terminated -> Done.getInstance()));
+    private void stopOnClose(ServerBinding binding) {
+        stops.add(() -> binding.terminate(GRACE_PERIOD).thenApply(terminated -> Done.getInstance()));
     }
 
     /** The result of {@code /readyz}, for Pekko Management's {@code /ready}. */
     CompletionStage<Boolean> isReady() {
-        var shown = pages;
-        if (shown == null) return CompletableFuture.completedFuture(false);
-        return shown.handle(HttpRequest.GET("/readyz"))
+        var current = endpoints;
+        if (current == null) return CompletableFuture.completedFuture(false);
+        return current.handle(HttpRequest.GET("/readyz"))
                 .thenApply(page -> page.status().isSuccess());
     }
 
@@ -115,19 +115,19 @@ final class Listeners {
      * immediately.
      */
     void openClients(ApiServer api) throws StartupException {
-        var places = config.places();
+        var urls = config.urls();
         stops.add(() -> {
             api.stop();
             return CompletableFuture.completedFuture(Done.getInstance());
         });
         clientUrls.addAll(open(
-                places.clients(),
-                endpoint -> api.bind(endpoint, places.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC)));
-        var http = open(places.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP));
+                urls.clients(),
+                endpoint -> api.bind(endpoint, urls.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC)));
+        var http = open(urls.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP));
         clientsOpen = true;
         log.info("ready to serve client requests");
-        serving(clientUrls, places.http().isEmpty() ? "grpc+http" : "grpc");
-        serving(http, "http");
+        logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
+        logServing(http, "http");
     }
 
     private interface Binder {
@@ -141,7 +141,7 @@ final class Listeners {
         var open = new ArrayList<String>();
         for (var shared : byAddress.values()) {
             var port = bind(shared, binder);
-            stops.add(() -> port.stop(GRACE));
+            stops.add(() -> port.stop(GRACE_PERIOD));
             for (var url : shared)
                 open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
         }
@@ -164,12 +164,12 @@ final class Listeners {
             return binder.bind(new ListenEndpoint(
                     address(url), plaintext, tls ? security.clients().orElseThrow()::clientPort : null));
         } catch (IOException e) {
-            var place = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
-            throw new StartupException("listen " + place + ": " + e.getMessage(), e);
+            var address = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
+            throw new StartupException("listen " + address + ": " + e.getMessage(), e);
         }
     }
 
-    private static void serving(List<String> urls, String traffic) {
+    private static void logServing(List<String> urls, String traffic) {
         for (var url : urls) {
             log.atInfo()
                     .addKeyValue("traffic", traffic)

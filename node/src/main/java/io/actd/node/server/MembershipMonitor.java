@@ -31,7 +31,7 @@ final class MembershipMonitor {
         void onRemoved();
 
         /** Another disk is registered for this member, or another process runs with a copy of its disk. */
-        void onTaken(RuntimeException reason);
+        void onReplaced(RuntimeException reason);
     }
 
     private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
@@ -43,7 +43,7 @@ final class MembershipMonitor {
     private final MemberIdentity identity;
     private final Supplier<@Nullable MemberApi> member;
     private final Listener listener;
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean notified = new AtomicBoolean();
 
     private MembershipMonitor(
             TcpNetwork network,
@@ -70,39 +70,39 @@ final class MembershipMonitor {
             MemberIdentity identity,
             Supplier<@Nullable MemberApi> member,
             Listener listener) {
-        var watch = new MembershipMonitor(network, config, identity, member, listener);
-        PeriodicChecks.every(system, PERIOD, watch::look);
+        var monitor = new MembershipMonitor(network, config, identity, member, listener);
+        PeriodicChecks.every(system, PERIOD, monitor::check);
     }
 
-    private void look() {
+    private void check() {
         var running = member.get();
         if (running != null && running.status().hasLeader()) return;
-        others(running).forEach(this::ask);
+        peerUrls(running).forEach(this::query);
         for (var url : ownUrls(running)) {
             if (identity.self().getPeerURLsList().contains(url)) continue;
             network.hasDuplicateAt(url, TIMEOUT).thenAccept(duplicate -> {
-                if (duplicate) copied(url);
+                if (duplicate) onDuplicate(url);
             });
         }
     }
 
     /** Queries one peer. Ignores a response from another cluster, or from a member without a cluster. */
-    private void ask(String url) {
+    private void query(String url) {
         new ClusterDirectoryClient(network)
                 .ask(url, identity.self().getID(), TIMEOUT)
-                .thenAccept(answer -> {
-                    if (isOfThisCluster(answer)) heard((Described) answer);
+                .thenAccept(response -> {
+                    if (isOfThisCluster(response)) onResponse((Described) response);
                 });
     }
 
-    private boolean isOfThisCluster(DescribeResponse answer) {
-        return answer instanceof Described described && described.cluster().id() == identity.clusterId();
+    private boolean isOfThisCluster(DescribeResponse response) {
+        return response instanceof Described described && described.cluster().id() == identity.clusterId();
     }
 
-    private void heard(Described described) {
-        if (!described.removed() || !told.compareAndSet(false, true)) return;
-        if (described.isReplaced(ownUrls(member.get())) && config.founding().replaceLostDisks()) {
-            listener.onTaken(new MemberReplacedException());
+    private void onResponse(Described described) {
+        if (!described.removed() || !notified.compareAndSet(false, true)) return;
+        if (described.isReplaced(ownUrls(member.get())) && config.bootstrap().replaceLostDisks()) {
+            listener.onReplaced(new MemberReplacedException());
             return;
         }
         log.atError()
@@ -112,23 +112,23 @@ final class MembershipMonitor {
         listener.onRemoved();
     }
 
-    private void copied(String url) {
-        if (!told.compareAndSet(false, true)) return;
-        listener.onTaken(new IllegalStateException("this member runs at " + url + " already: " + config.dataDir()
+    private void onDuplicate(String url) {
+        if (!notified.compareAndSet(false, true)) return;
+        listener.onReplaced(new IllegalStateException("this member runs at " + url + " already: " + config.dataDir()
                 + " is a copy of its data. To add a member, start it with an empty data directory; to move this one, stop it "
                 + "there first and run \"etcdctl member update\" with its new peer URLs"));
     }
 
     /** The peer URLs of the other members, from the flags and from the applied membership. */
-    private Stream<String> others(@Nullable MemberApi running) {
-        var founders = config.founding().initialCluster().entrySet().stream()
+    private Stream<String> peerUrls(@Nullable MemberApi running) {
+        var initialPeers = config.bootstrap().initialCluster().entrySet().stream()
                 .filter(named -> !named.getKey().equals(config.name()))
                 .flatMap(named -> named.getValue().stream().map(Url::text));
-        if (running == null) return founders;
+        if (running == null) return initialPeers;
         var applied = running.state().members().all().stream()
                 .filter(other -> other.getID() != running.memberId())
                 .flatMap(other -> other.getPeerURLsList().stream());
-        return Stream.concat(founders, applied).distinct();
+        return Stream.concat(initialPeers, applied).distinct();
     }
 
     /** This member's peer URLs from the applied membership, or from the flags until it is listed there. */

@@ -15,28 +15,28 @@ import org.jspecify.annotations.Nullable;
 /** Serves only the metrics and health endpoints (spec operations.md §7.1, metrics URL). */
 final class MetricsHandler implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private final ActorSystem<?> system;
-    private final Supplier<@Nullable HttpEndpoints> pages;
-    private final Supplier<String> obstacle;
+    private final Supplier<@Nullable HttpEndpoints> endpoints;
+    private final Supplier<String> waitReason;
 
     /**
-     * @param pages supplies null until the member has opened its store
-     * @param obstacle the reason that {@code /health} reports until then
+     * @param endpoints supplies null until the member has opened its store
+     * @param waitReason the reason that {@code /health} reports until then
      */
-    MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> pages, Supplier<String> obstacle) {
+    MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> endpoints, Supplier<String> waitReason) {
         this.system = system;
-        this.pages = pages;
-        this.obstacle = obstacle;
+        this.endpoints = endpoints;
+        this.waitReason = waitReason;
     }
 
     @Override
     public CompletionStage<HttpResponse> apply(HttpRequest request) {
         boolean served = serves(request.getUri().path());
-        var shown = pages.get();
-        if (served && shown != null) return shown.handle(request);
+        var current = endpoints.get();
+        if (served && current != null) return current.handle(request);
         request.discardEntityBytes(SystemMaterializer.get(system).materializer());
         return CompletableFuture.completedFuture(
                 served
-                        ? HttpEndpoints.starting(obstacle.get())
+                        ? HttpEndpoints.starting(waitReason.get())
                         : HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
     }
 

@@ -65,14 +65,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node {
     private static final Logger log = LoggerFactory.getLogger(Node.class);
-    private static final Duration MEMBER_STOP = Duration.ofSeconds(60);
-    private static final Duration ABANDON = Duration.ofSeconds(10);
+    private static final Duration MEMBER_STOP_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final String REMOVED = String.valueOf(new MemberRemovedException().getMessage());
 
     private final NodeConfig config;
-    private final HostProcess program;
-    private final ShutdownThread lifetime;
+    private final HostProcess host;
+    private final ShutdownThread shutdownThread;
     private final Environment environment;
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
@@ -81,44 +81,49 @@ public final class Node {
     private final ActorSystem<Object> system;
 
     private final Listeners listeners;
-    private final DuplicateBootstrapMonitor secondBootstrap;
-    private final NodeRestarter restart;
+    private final DuplicateBootstrapMonitor duplicateBootstrap;
+    private final NodeRestarter restarter;
     private volatile DescribeResponse starting = NotReady.INSTANCE;
     private volatile @Nullable BootstrapOrJoin arrival;
 
     private volatile boolean stopping;
 
     private Node(
-            NodeConfig config, Security security, Failpoints failpoints, HostProcess program, ShutdownThread lifetime) {
-        var clock = program.clock();
+            NodeConfig config,
+            Security security,
+            Failpoints failpoints,
+            HostProcess host,
+            ShutdownThread shutdownThread) {
+        var clock = host.clock();
         var random =
                 new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
         this.config = config;
-        this.program = program;
-        this.lifetime = lifetime;
+        this.host = host;
+        this.shutdownThread = shutdownThread;
         this.environment = new Environment(clock, new SystemDisk(), random, failpoints, MemoryBudgets.ofProcess());
-        lifetime.onClose(MemoryBudgets::leaveProcess);
+        shutdownThread.onClose(MemoryBudgets::leaveProcess);
         this.metrics = new NodeMetrics(config);
-        lifetime.onClose(metrics::close);
+        shutdownThread.onClose(metrics::close);
         var tls = new PeerTls(
                 () -> security.peersOrOpen(config), () -> Security.memberHosts(config, opened.getNow(null)));
-        this.network = new TcpNetwork(metrics.peers(), environment, tls, this::onOtherHistory);
-        lifetime.onClose(network::close);
-        security.audit().ifPresent(audit -> metrics.showAudit(audit::dropped));
+        this.network = new TcpNetwork(metrics.peers(), environment, tls, this::onOtherIncarnation);
+        shutdownThread.onClose(network::close);
+        security.audit().ifPresent(audit -> metrics.bindAuditLog(audit::dropped));
         this.system = createSystem(tls);
         this.listeners = new Listeners(system, config, metrics, security);
-        this.secondBootstrap = new DuplicateBootstrapMonitor(
+        this.duplicateBootstrap = new DuplicateBootstrapMonitor(
                 new ClusterDirectoryClient(network), config, environment, () -> readyMember() != null);
-        this.restart = new NodeRestarter(program);
+        this.restarter = new NodeRestarter(host);
     }
 
     private void watchSystem() throws StartupException {
-        lifetime.onClose(this::onTerminated);
-        system.getWhenTerminated().thenRun(lifetime::close);
+        shutdownThread.onClose(this::onTerminated);
+        system.getWhenTerminated().thenRun(shutdownThread::close);
         // After a fatal error in one of Pekko's own actors the system may never terminate, but its shutdown times out.
         var shutdown = CoordinatedShutdown.get(system);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "lifetime", () -> {
-            shutdown.runAll(CoordinatedShutdown.unknownReason()).whenComplete((done, timeout) -> lifetime.close());
+            shutdown.runAll(CoordinatedShutdown.unknownReason())
+                    .whenComplete((done, timeout) -> shutdownThread.close());
             return CompletableFuture.completedFuture(Done.getInstance());
         });
         if (shutdown.getShutdownReason().isPresent()) throw new StartupException("the member stopped while starting");
@@ -130,7 +135,7 @@ public final class Node {
             var peers = PeerConfig.of(
                     PortCheck.freeOnLoopback(),
                     ComponentSettings.arteryUrls(config),
-                    config.places().peers().stream().allMatch(Url::secure));
+                    config.urls().peers().stream().allMatch(Url::secure));
             return ActorSystems.create(guardian, ComponentSettings.SYSTEM_NAME, setup(peers, tls));
         } catch (IOException | RemoteTransportException e) {
             log.atWarn()
@@ -142,19 +147,19 @@ public final class Node {
     }
 
     private ActorSystemSetup setup(Config peers, PeerTls tls) {
-        var classes = program.classes().orElseGet(Node.class::getClassLoader);
-        var settings = ComponentSettings.system(peers, program.overrides(), classes);
+        var classes = host.classLoader().orElseGet(Node.class::getClassLoader);
+        var settings = ComponentSettings.system(peers, host.overrides(), classes);
         var setup = ActorSystemSetup.create(
                 BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
         setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
-        return config.places().management().isEmpty()
+        return config.urls().management().isEmpty()
                 ? setup
                 : setup.withSetup(ReadinessCheckSetup.create(system -> List.of(this::isReady)));
     }
 
-    private void onOtherHistory(List<String> peerUrls) {
+    private void onOtherIncarnation(List<String> peerUrls) {
         var member = opened.getNow(null);
-        if (member != null) secondBootstrap.onOtherHistory(member, peerUrls);
+        if (member != null) duplicateBootstrap.onOtherIncarnation(member, peerUrls);
     }
 
     private CompletionStage<Boolean> isReady() {
@@ -163,8 +168,8 @@ public final class Node {
 
     private Behavior<Member.Command> member(MemberConfig memberConfig) {
         var storage = StorageSettings.DEFAULT.withEngine(
-                BackendFactory.of(config.history().backend()));
-        var parts = new MemberDependencies(environment, storage, program.network(network), metrics.member());
+                BackendFactory.of(config.storage().backend()));
+        var parts = new MemberDependencies(environment, storage, host.network(network), metrics.member());
         return Member.create(memberConfig, parts, opened::complete, ready);
     }
 
@@ -175,7 +180,7 @@ public final class Node {
                 Props.empty());
         try {
             network.listen(
-                    StartupLog.texts(config.places().peers()),
+                    StartupLog.texts(config.urls().peers()),
                     system,
                     ClusterDirectoryClient.responder(directory, system));
         } catch (IOException e) {
@@ -195,21 +200,21 @@ public final class Node {
      *
      * @throws StartupException if it cannot be started; whatever was started is stopped again
      */
-    public static Node start(NodeConfig config, Failpoints failpoints, HostProcess program) throws StartupException {
+    public static Node start(NodeConfig config, Failpoints failpoints, HostProcess host) throws StartupException {
         var existing = superseded(config);
         if (existing.isPresent()) {
             return start(
-                    DuplicateBootstrapMonitor.rejoining(config, new SystemDisk(), existing.get()),
+                    DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get()),
                     failpoints,
-                    program,
+                    host,
                     true);
         }
         try {
-            return start(config, failpoints, program, false);
+            return start(config, failpoints, host, false);
         } catch (StartupException e) {
-            if (superseded(config).isPresent()) return start(config, failpoints, program);
-            if (!e.isForMemoryLost() || config.founding().forceNew() || !hasOthers(config)) throw e;
-            if (!config.founding().replaceLostDisks()) {
+            if (superseded(config).isPresent()) return start(config, failpoints, host);
+            if (!e.isLogRollback() || config.bootstrap().forceNew() || !hasOthers(config)) throw e;
+            if (!config.bootstrap().replaceLostDisks()) {
                 throw new StartupException(
                         e.getMessage() + "; the others have its data: move " + config.dataDir()
                                 + " aside and start this member again",
@@ -218,19 +223,19 @@ public final class Node {
             log.atWarn()
                     .addKeyValue("reason", e.getMessage())
                     .log("this member's disk has lost data; rejoining the cluster with an empty disk");
-            return start(config, failpoints, program, true);
+            return start(config, failpoints, host, true);
         }
     }
 
     private static Optional<MarkerFile.Members> superseded(NodeConfig config) {
-        return config.founding().forceNew()
+        return config.bootstrap().forceNew()
                 ? Optional.empty()
                 : MarkerFile.SUPERSEDED.read(new SystemDisk(), config.dataDir());
     }
 
     private static boolean hasOthers(NodeConfig config) {
         try {
-            return !InitialCluster.of(discovered(config)).others().isEmpty();
+            return !InitialCluster.of(discovered(config)).peerUrls().isEmpty();
         } catch (ConfigException | StartupException e) {
             return false; // the bootstrap flags are validated only on the first start
         }
@@ -238,58 +243,59 @@ public final class Node {
 
     /** Adds the initial members from the discovery service, if one is configured. Blocks until all have registered. */
     private static NodeConfig discovered(NodeConfig config) throws StartupException {
-        var flags = config.founding().discovery();
+        var flags = config.bootstrap().discovery();
         if (flags.isEmpty()) return config;
         try {
-            return config.withFounders(Discovery.founders(
-                    flags.get(), config.name(), config.places().advertisedPeers()));
+            return config.withInitialMembers(Discovery.initialMembers(
+                    flags.get(), config.name(), config.urls().advertisedPeers()));
         } catch (DiscoveryException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
     /**
-     * @param anew whether to rejoin the existing cluster as if the disk were empty
+     * @param rejoin whether to rejoin the existing cluster as if the disk were empty
      */
-    private static Node start(NodeConfig given, Failpoints failpoints, HostProcess program, boolean anew)
+    private static Node start(NodeConfig given, Failpoints failpoints, HostProcess host, boolean rejoin)
             throws StartupException {
-        var lifetime = new ShutdownThread();
+        var shutdownThread = new ShutdownThread();
         try {
-            return start(given, failpoints, program, anew, lifetime);
+            return start(given, failpoints, host, rejoin, shutdownThread);
         } catch (Throwable failure) {
-            lifetime.close().join();
+            shutdownThread.close().join();
             throw failure;
         }
     }
 
     private static Node start(
-            NodeConfig given, Failpoints failpoints, HostProcess program, boolean anew, ShutdownThread lifetime)
+            NodeConfig given, Failpoints failpoints, HostProcess host, boolean rejoin, ShutdownThread shutdownThread)
             throws StartupException {
-        checkPorts(given.places());
+        checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
-        DataDir.claim(given.dataDir(), lifetime);
-        Optional<WalMetadata> owner = anew ? Optional.empty() : DataDir.owner(new SystemDisk(), given.walDir());
+        DataDir.claim(given.dataDir(), shutdownThread);
+        Optional<WalMetadata> owner =
+                rejoin ? Optional.empty() : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
         if (owner.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
         var config = owner.isPresent() ? given : discovered(given);
         var security = Security.open(config);
-        security.audit().ifPresent(audit -> lifetime.onClose(audit::close));
+        security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         var cluster = owner.isPresent() ? null : initialCluster(config);
-        var node = new Node(config, security, failpoints, program, lifetime);
+        var node = new Node(config, security, failpoints, host, shutdownThread);
         try {
             owner.ifPresent(node::tellHistory);
             node.watchSystem();
             node.openPeerPorts();
-            node.listeners.openMetrics(node::obstacle);
+            node.listeners.openMetrics(node::waitReason);
             var identity = cluster == null
-                    ? MemberIdentity.restarted(
+                    ? MemberIdentity.forRestart(
                             config, owner.get().memberId(), owner.get().clusterId())
-                    : node.arrive(cluster, anew);
+                    : node.arrive(cluster, rejoin);
             StartupLog.write(config, identity, owner.isPresent());
             node.run(identity);
             node.restartIfSuperseded(given, failpoints);
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
-            node.abandon();
+            node.abort();
             throw e;
         }
         return node;
@@ -297,19 +303,19 @@ public final class Node {
 
     /**
      * Terminates the actor system after a failed start, so that files and ports can be reused. Waits at most
-     * {@link #ABANDON}.
+     * {@link #ABORT_TIMEOUT}.
      */
-    private void abandon() {
+    private void abort() {
         stopping = true;
         system.terminate();
         try {
-            system.getWhenTerminated().toCompletableFuture().get(ABANDON.toSeconds(), TimeUnit.SECONDS);
+            system.getWhenTerminated().toCompletableFuture().get(ABORT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             log.atWarn().setCause(e).log("actor system did not terminate after a failed start");
         }
     }
 
-    private static void checkPorts(NodeConfig.Places places) throws StartupException {
+    private static void checkPorts(NodeConfig.Urls places) throws StartupException {
         log.atInfo()
                 .addKeyValue("listen-peer-urls", StartupLog.texts(places.peers()))
                 .log("configuring peer listeners");
@@ -331,19 +337,19 @@ public final class Node {
         }
     }
 
-    private MemberIdentity arrive(InitialCluster cluster, boolean anew) throws StartupException {
-        var disk = anew ? DiskIdentity.generate(environment) : DiskIdentity.of(environment, config.walDir());
-        var arriving = new BootstrapOrJoin(cluster, new ClusterDirectoryClient(network), disk.disk(), !anew);
+    private MemberIdentity arrive(InitialCluster cluster, boolean rejoin) throws StartupException {
+        var disk = rejoin ? DiskIdentity.generate(environment) : DiskIdentity.of(environment, config.walDir());
+        var arriving = new BootstrapOrJoin(cluster, new ClusterDirectoryClient(network), disk.disk(), !rejoin);
         arrival = arriving;
-        var arrived = arriving.settle();
-        if (anew) DataDir.setAside(config);
-        disk.withIncarnation(arrived.history(), environment, config.walDir());
+        var arrived = arriving.resolve();
+        if (rejoin) DataDir.setAside(config);
+        disk.withIncarnation(arrived.incarnation(), environment, config.walDir());
         return arrived.identity();
     }
 
-    private String obstacle() {
+    private String waitReason() {
         var arriving = arrival;
-        return arriving == null ? "the member is starting" : arriving.obstacle();
+        return arriving == null ? "the member is starting" : arriving.waitReason();
     }
 
     private void tellHistory(WalMetadata owner) {
@@ -353,76 +359,77 @@ public final class Node {
 
     private DescribeResponse beforeMember() {
         var arriving = arrival;
-        return arriving == null ? starting : arriving.answer();
+        return arriving == null ? starting : arriving.response();
     }
 
     private void run(MemberIdentity identity) throws StartupException {
         // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
-        ready.thenAccept(member -> member.whenExited().thenAccept(end -> onEnded(end, member.failure())));
-        system.tell(new Guardian.Begin(ComponentSettings.member(config, identity)));
+        ready.thenAccept(member -> member.whenExited().thenAccept(exit -> onMemberExit(exit, member.failure())));
+        system.tell(new Guardian.Start(ComponentSettings.member(config, identity)));
         QuorumMonitor.start(system, () -> opened.getNow(null));
         MembershipMonitor.start(
                 system, network, config, identity, () -> opened.getNow(null), new MembershipMonitor.Listener() {
                     @Override
                     public void onRemoved() {
-                        end(NodeExit.REMOVED, REMOVED);
+                        exit(NodeExit.REMOVED, REMOVED);
                     }
 
                     @Override
-                    public void onTaken(RuntimeException reason) {
-                        if (!ready.completeExceptionally(reason)) end(NodeExit.FAILED, StartupException.reason(reason));
+                    public void onReplaced(RuntimeException reason) {
+                        if (!ready.completeExceptionally(reason))
+                            exit(NodeExit.FAILED, StartupException.reason(reason));
                     }
                 });
         var superseded = new StartupException("this member has bootstrapped a cluster that exists already");
-        secondBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
+        duplicateBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));
         var early = opened.join();
-        metrics.show(early);
-        listeners.show(early);
+        metrics.bind(early);
+        listeners.bindMember(early);
         ApiServer clients;
         try {
             clients = listeners.prepareClients(early);
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead
         }
-        await(secondBootstrap.idle()); // detect a duplicate bootstrap before the first client writes
-        if (secondBootstrap.detected().isDone()) throw superseded;
+        await(duplicateBootstrap.idle()); // detect a duplicate bootstrap before the first client writes
+        if (duplicateBootstrap.detected().isDone()) throw superseded;
         MarkerFile.RESTORED.delete(environment, config.dataDir());
-        if (config.founding().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
-        prepareStop();
-        program.beforeServing(this::stop);
+        if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
+        addShutdownTasks();
+        host.beforeServing(this::stop);
         listeners.openClients(clients);
     }
 
     /** The new start reads the marker, and either rejoins the existing cluster or fails with advice for the operator. */
     private void restartIfSuperseded(NodeConfig given, Failpoints failpoints) {
-        secondBootstrap.detected().whenComplete((marked, failure) -> {
-            if (failure != null) end(NodeExit.FAILED, StartupException.reason(failure));
+        duplicateBootstrap.detected().whenComplete((marked, failure) -> {
+            if (failure != null) exit(NodeExit.FAILED, StartupException.reason(failure));
             else if (!stopping)
-                restart.begin(() -> {
+                restarter.begin(() -> {
                     shutDown();
-                    return start(given, failpoints, program);
+                    return start(given, failpoints, host);
                 });
         });
     }
 
     /** This node, or the one that has replaced it. */
     private Node current() {
-        return restart.successor().getNow(Optional.empty()).map(Node::current).orElse(this);
+        return restarter.successor().getNow(Optional.empty()).map(Node::current).orElse(this);
     }
 
     private <T> T await(CompletableFuture<T> stage) throws StartupException {
         try {
             return stage.get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof MemberRemovedException) end(NodeExit.REMOVED, REMOVED);
+            if (e.getCause() instanceof MemberRemovedException) exit(NodeExit.REMOVED, REMOVED);
             throw StartupException.because(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             throw new StartupException("interrupted", e);
         }
     }
 
-    private void prepareStop() {
+    private void addShutdownTasks() {
         var shutdown = CoordinatedShutdown.get(system);
         shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "listeners", this::stopListeners);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", this::stopMember);
@@ -430,7 +437,7 @@ public final class Node {
 
     /** Shuts down gracefully, and blocks until everything is flushed and closed. Idempotent. */
     public void stop() {
-        restart.cancel();
+        restarter.cancel();
         shutDown();
     }
 
@@ -440,17 +447,16 @@ public final class Node {
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())
                 .addKeyValue(
-                        "advertise-peer-urls", StartupLog.texts(config.places().advertisedPeers()))
+                        "advertise-peer-urls", StartupLog.texts(config.urls().advertisedPeers()))
                 .addKeyValue(
-                        "advertise-client-urls",
-                        StartupLog.texts(config.places().advertisedClients()))
+                        "advertise-client-urls", StartupLog.texts(config.urls().advertisedClients()))
                 .log("closing etcd server");
         var phases = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
         // The result of the last phase never completes if the dispatcher that would complete it has already stopped.
         CompletableFuture.anyOf(
                         phases.toCompletableFuture(), system.getWhenTerminated().toCompletableFuture())
                 .join();
-        lifetime.close().join();
+        shutdownThread.close().join();
         log.atInfo()
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())
@@ -462,28 +468,28 @@ public final class Node {
     }
 
     private CompletionStage<Done> stopMember() {
-        return AskPattern.<Object, Done>ask(system, Member.Stop::new, MEMBER_STOP, system.scheduler());
+        return AskPattern.<Object, Done>ask(system, Member.Stop::new, MEMBER_STOP_TIMEOUT, system.scheduler());
     }
 
-    private void onEnded(ExitReason end, @Nullable Throwable failure) {
-        switch (end) {
+    private void onMemberExit(ExitReason exit, @Nullable Throwable failure) {
+        switch (exit) {
             case STOPPED -> {} // requested, or reported by onTerminated
-            case REMOVED -> end(NodeExit.REMOVED, REMOVED);
+            case REMOVED -> exit(NodeExit.REMOVED, REMOVED);
             case FAILED ->
-                end(NodeExit.FAILED, failure == null ? "the member failed" : StartupException.reason(failure));
+                exit(NodeExit.FAILED, failure == null ? "the member failed" : StartupException.reason(failure));
         }
     }
 
     private void onTerminated() {
         if (ready.completeExceptionally(new StartupException("the member stopped while starting"))) return;
-        if (!ready.isCompletedExceptionally()) end(NodeExit.FAILED, "the actor system has terminated");
+        if (!ready.isCompletedExceptionally()) exit(NodeExit.FAILED, "the actor system has terminated");
     }
 
     /** Terminates the node after a failure or removal, unless it is already stopping. */
-    private void end(NodeExit exit, String reason) {
+    private void exit(NodeExit exit, String reason) {
         if (stopping) return;
         stopping = true;
-        program.ended(exit, reason);
+        host.onExit(exit, reason);
         system.terminate();
     }
 
@@ -491,9 +497,11 @@ public final class Node {
      * Completes when the member has stopped, for any reason, and has released its ports and files. Callbacks may block.
      */
     public CompletionStage<Void> terminated() {
-        return lifetime.closed().thenCompose(closed -> restart.successor()).thenCompose(next -> next.map(
-                        Node::terminated)
-                .orElseGet(() -> CompletableFuture.completedFuture(null)));
+        return shutdownThread
+                .closed()
+                .thenCompose(closed -> restarter.successor())
+                .thenCompose(
+                        next -> next.map(Node::terminated).orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
     /** Returns the bound client URLs, such as {@code http://HOST:PORT} or {@code unix://PATH}. */

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Replaces a running {@link Node} by a new one within the same process, at most once. Thread-safe. */
 final class NodeRestarter {
-    private final HostProcess program;
+    private final HostProcess host;
     private volatile CompletableFuture<Optional<Node>> successor = CompletableFuture.completedFuture(Optional.empty());
     private volatile boolean cancelled;
     private @Nullable Thread thread;
 
-    NodeRestarter(HostProcess program) {
-        this.program = program;
+    NodeRestarter(HostProcess host) {
+        this.host = host;
     }
 
     /**
@@ -29,7 +29,7 @@ final class NodeRestarter {
             try {
                 started = stopAndStart.call();
             } catch (Throwable failure) {
-                if (!cancelled) program.ended(NodeExit.FAILED, StartupException.reason(failure));
+                if (!cancelled) host.onExit(NodeExit.FAILED, StartupException.reason(failure));
             } finally {
                 successor.complete(Optional.ofNullable(started));
             }

@@ -15,10 +15,10 @@ final class PeriodicChecks {
      * Repeats a check until the actor system terminates. Catches exceptions, which would make Pekko cancel the
      * schedule.
      */
-    static void every(ActorSystem<?> system, Duration period, Runnable look) {
+    static void every(ActorSystem<?> system, Duration period, Runnable check) {
         Runnable guarded = () -> {
             try {
-                look.run();
+                check.run();
             } catch (RuntimeException e) {
                 log.warn("periodic check failed", e);
             }

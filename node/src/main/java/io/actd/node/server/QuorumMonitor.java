@@ -22,10 +22,10 @@ final class QuorumMonitor {
      * @param member supplies null until the member has opened its store
      */
     static void start(ActorSystem<?> system, Supplier<@Nullable MemberApi> member) {
-        PeriodicChecks.every(system, PERIOD, () -> look(member.get()));
+        PeriodicChecks.every(system, PERIOD, () -> check(member.get()));
     }
 
-    private static void look(@Nullable MemberApi member) {
+    private static void check(@Nullable MemberApi member) {
         if (member == null || member.status().hasLeader()) return;
         var missing = MissingVoters.of(member);
         if (missing.isEmpty()) return;

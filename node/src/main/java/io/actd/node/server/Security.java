@@ -29,30 +29,29 @@ import org.slf4j.LoggerFactory;
  *
  * @param clients for {@code https} client and metrics URLs; empty if there are none
  * @param peers for {@code https} peer URLs; empty if there are none
- * @param logins how clients authenticate
+ * @param auth how clients authenticate
  * @param audit empty if auditing is disabled
  */
-record Security(
-        Optional<TlsContext> clients, Optional<TlsContext> peers, AuthConfig logins, Optional<AuditFile> audit) {
+record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthConfig auth, Optional<AuditFile> audit) {
     private static final Logger log = LoggerFactory.getLogger(Security.class);
 
     /** Loads all files, or generates self-signed certificates in the data directory, which must exist (spec OP-116). */
     static Security open(NodeConfig config) throws StartupException {
-        var places = config.places();
-        var clientUrls = Stream.of(places.clients(), places.http(), places.metrics())
+        var nodeUrls = config.urls();
+        var clientUrls = Stream.of(nodeUrls.clients(), nodeUrls.http(), nodeUrls.metrics())
                 .flatMap(List::stream)
                 .toList();
         return new Security(
                 open(config, "client", config.security().clients(), clientUrls),
-                open(config, "peer", config.security().peers(), places.peers()),
-                logins(config.logins()),
+                open(config, "peer", config.security().peers(), nodeUrls.peers()),
+                auth(config.auth()),
                 audit(config));
     }
 
     /** The context for peers. Without an {@code https} listen URL it is opened now, to dial peers that have such a URL. */
     TlsContext peersOrOpen(NodeConfig config) throws TlsException {
         if (peers.isPresent()) return peers.get();
-        var hosts = config.places().peers().stream().map(Url::host).toList();
+        var hosts = config.urls().peers().stream().map(Url::host).toList();
         return context(config, "peer", config.security().peers(), hosts);
     }
 
@@ -66,15 +65,15 @@ record Security(
         }
     }
 
-    private static AuthConfig logins(AuthSettings logins) throws StartupException {
+    private static AuthConfig auth(AuthSettings auth) throws StartupException {
         try {
-            var jwt = logins.jwt().orElse(null);
+            var jwt = auth.jwt().orElse(null);
             TokenProvider tokens = jwt != null
-                    ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.life())
-                    : logins.simpleTokenLife()
+                    ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.ttl())
+                    : auth.simpleTokenTtl()
                             .<TokenProvider>map(TokenProvider.Simple::new)
                             .orElse(TokenProvider.None.INSTANCE);
-            return new AuthConfig(tokens, logins.certificates(), logins.bcryptCost());
+            return new AuthConfig(tokens, auth.certificates(), auth.bcryptCost());
         } catch (TlsException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
@@ -98,8 +97,8 @@ record Security(
             throws TlsException {
         if (!settings.selfSigned()) return TlsContext.open(settings);
         var directory = config.dataDir().resolve("fixtures").resolve(side);
-        return TlsContext.open(settings.with(
-                SelfSignedCertificate.in(directory, hosts, config.security().selfSignedYears())));
+        return TlsContext.open(settings.with(SelfSignedCertificate.loadOrCreate(
+                directory, hosts, config.security().selfSignedYears())));
     }
 
     /**
@@ -110,16 +109,16 @@ record Security(
      * @param member null before the store is open
      */
     static Set<String> memberHosts(NodeConfig config, @Nullable MemberApi member) {
-        if (config.security().anyPeerHost()) return Set.of();
+        if (config.security().skipPeerHostCheck()) return Set.of();
         var hosts = new HashSet<String>();
-        config.founding().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
+        config.bootstrap().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
         var members =
                 member == null ? List.<Member>of() : member.state().members().all();
         boolean bootstrapped =
                 member != null && !member.disk().incarnation().initialDisks().isEmpty();
         if (bootstrapped
                 && members.size() < 2
-                && config.founding().initialCluster().size() < 2) return Set.of();
+                && config.bootstrap().initialCluster().size() < 2) return Set.of();
         for (var other : members) {
             for (var url : other.getPeerURLsList()) {
                 try {

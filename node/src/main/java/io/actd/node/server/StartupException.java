@@ -21,7 +21,7 @@ public final class StartupException extends Exception {
     }
 
     /** Returns whether the member cannot start because its disk has lost data. */
-    boolean isForMemoryLost() {
+    boolean isLogRollback() {
         for (Throwable cause = this; cause != null; cause = cause.getCause())
             if (cause instanceof LogRollbackException) return true;
         return false;

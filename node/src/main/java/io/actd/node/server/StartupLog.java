@@ -28,19 +28,18 @@ final class StartupLog {
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())
                 .addKeyValue("wal-dir", config.walDir())
-                .addKeyValue("heartbeat-interval", config.timing().heartbeat())
-                .addKeyValue("election-timeout", config.timing().electionTimeout())
-                .addKeyValue("snapshot-count", config.history().snapshotCount())
-                .addKeyValue("snapshot-catchup-entries", config.history().catchupEntries())
-                .addKeyValue("quota-backend-bytes", config.history().quotaBytes())
-                .addKeyValue("disk-reserve-bytes", config.history().diskReserveBytes())
-                .addKeyValue(
-                        "initial-advertise-peer-urls", texts(config.places().advertisedPeers()))
-                .addKeyValue("listen-peer-urls", texts(config.places().peers()))
-                .addKeyValue("advertise-client-urls", texts(config.places().advertisedClients()))
-                .addKeyValue("listen-client-urls", texts(config.places().clients()))
-                .addKeyValue("listen-metrics-urls", texts(config.places().metrics()))
-                .addKeyValue("listen-management-urls", texts(config.places().management()))
+                .addKeyValue("heartbeat-interval", config.raft().heartbeat())
+                .addKeyValue("election-timeout", config.raft().electionTimeout())
+                .addKeyValue("snapshot-count", config.storage().snapshotCount())
+                .addKeyValue("snapshot-catchup-entries", config.storage().catchupEntries())
+                .addKeyValue("quota-backend-bytes", config.storage().quotaBytes())
+                .addKeyValue("disk-reserve-bytes", config.storage().diskReserveBytes())
+                .addKeyValue("initial-advertise-peer-urls", texts(config.urls().advertisedPeers()))
+                .addKeyValue("listen-peer-urls", texts(config.urls().peers()))
+                .addKeyValue("advertise-client-urls", texts(config.urls().advertisedClients()))
+                .addKeyValue("listen-client-urls", texts(config.urls().clients()))
+                .addKeyValue("listen-metrics-urls", texts(config.urls().metrics()))
+                .addKeyValue("listen-management-urls", texts(config.urls().management()))
                 .log("starting an etcd server");
         log.atInfo()
                 .addKeyValue("local-member-id", id)
@@ -53,7 +52,7 @@ final class StartupLog {
                 .addKeyValue("cluster-version", "to_be_decided")
                 .log("starting etcd server");
         if (restart) return;
-        for (var member : identity.all()) {
+        for (var member : identity.members()) {
             log.atInfo()
                     .addKeyValue("cluster-id", cluster)
                     .addKeyValue("local-member-id", id)

@@ -38,7 +38,7 @@ record CertificateNames(List<String> dns, List<String> addresses) {
     }
 
     /** Whether the certificate is valid for that host, a name or an IP address (RFC 6125: a wildcard stands for one label). */
-    boolean cover(String host) {
+    boolean matches(String host) {
         if (InetAddresses.isInetAddress(host)) return addresses.contains(canonical(host));
         var name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         var dot = name.indexOf('.');

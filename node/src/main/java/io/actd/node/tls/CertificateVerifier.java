@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
 /** A trust manager that checks the CA, then revocation, then the allowed names. */
 final class CertificateVerifier extends X509ExtendedTrustManager {
     private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
-    private static final long WARN_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long WARN_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_AGAIN_NANOS);
-    private final X509ExtendedTrustManager authorities;
+    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_INTERVAL_NANOS);
+    private final X509ExtendedTrustManager delegate;
     private final TlsSettings settings;
     private final @Nullable X509CRL revoked;
 
-    private CertificateVerifier(X509ExtendedTrustManager authorities, TlsSettings settings, @Nullable X509CRL revoked) {
-        this.authorities = authorities;
+    private CertificateVerifier(X509ExtendedTrustManager delegate, TlsSettings settings, @Nullable X509CRL revoked) {
+        this.delegate = delegate;
         this.settings = settings;
         this.revoked = revoked;
     }
@@ -38,8 +38,8 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(trustedCa.isEmpty() ? null : store(trustedCa));
         for (var manager : factory.getTrustManagers()) {
-            if (manager instanceof X509ExtendedTrustManager authorities) {
-                return new CertificateVerifier(authorities, settings, revoked);
+            if (manager instanceof X509ExtendedTrustManager delegate) {
+                return new CertificateVerifier(delegate, settings, revoked);
             }
         }
         throw new GeneralSecurityException("the JVM has no X.509 trust manager");
@@ -58,7 +58,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         }
     }
 
-    private void checkOther(X509Certificate[] chain) throws CertificateException {
+    private void checkRevocation(X509Certificate[] chain) throws CertificateException {
         if (revoked != null) {
             for (var certificate : chain) {
                 if (revoked.getRevokedCertificate(certificate.getSerialNumber()) != null) {
@@ -75,7 +75,8 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         var hostnames = settings.allowedHostnames();
         if (commonNames.isEmpty() && hostnames.isEmpty()) return;
         var names = CertificateNames.of(certificate);
-        boolean allowed = hostnames.stream().anyMatch(names::cover) || commonNames.contains(CommonName.of(certificate));
+        boolean allowed =
+                hostnames.stream().anyMatch(names::matches) || commonNames.contains(CommonName.of(certificate));
         if (!allowed) throw new CertificateException("client certificate authentication failed");
     }
 
@@ -83,8 +84,8 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
             throws CertificateException {
         try {
-            authorities.checkClientTrusted(chain, keyType, engine);
-            checkOther(chain);
+            delegate.checkClientTrusted(chain, keyType, engine);
+            checkRevocation(chain);
             checkNames(chain[0]);
         } catch (CertificateException e) {
             warn(chain, e);
@@ -97,8 +98,8 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
             throws CertificateException {
         if (settings.selfSigned()) return; // encryption only (spec OP-116)
         try {
-            authorities.checkServerTrusted(chain, keyType, engine);
-            checkOther(chain);
+            delegate.checkServerTrusted(chain, keyType, engine);
+            checkRevocation(chain);
         } catch (CertificateException e) {
             warn(chain, e);
             throw e;
@@ -106,20 +107,20 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     }
 
     /** Logs at most once a second, so that an attacker cannot flood the log. */
-    private void warn(X509Certificate[] chain, CertificateException refusal) {
+    private void warn(X509Certificate[] chain, CertificateException error) {
         long now = System.nanoTime();
         long before = warnedNanos.get();
-        if (now - before < WARN_AGAIN_NANOS || !warnedNanos.compareAndSet(before, now)) return;
+        if (now - before < WARN_INTERVAL_NANOS || !warnedNanos.compareAndSet(before, now)) return;
         log.atWarn()
                 .addKeyValue("subject", chain[0].getSubjectX500Principal())
                 .addKeyValue("serial", chain[0].getSerialNumber().toString(16))
-                .addKeyValue("error", refusal.getMessage())
+                .addKeyValue("error", error.getMessage())
                 .log("rejected connection: remote certificate is not accepted");
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        return delegate.getAcceptedIssuers();
     }
 
     // Netty and Pekko use only the SSLEngine overloads.

@@ -28,7 +28,7 @@ public final class CipherSuites {
         return Optional.of(OLD_NAMES.getOrDefault(name, name)).filter(SUPPORTED::contains);
     }
 
-    static boolean isOfTls13(String suite) {
+    static boolean isTls13(String suite) {
         return !suite.contains("_WITH_");
     }
 }

@@ -23,7 +23,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
         var chain = PemFiles.certificates(files.certificate());
         var key = PemFiles.privateKey(files.key());
         var own = chain.getFirst();
-        if (!belongTogether(key, own)) {
+        if (!isMatchingPair(key, own)) {
             throw new TlsException(
                     files.key() + ": the private key does not belong to the certificate in " + files.certificate());
         }
@@ -34,7 +34,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
         return new KeyMaterial(key, chain);
     }
 
-    private static boolean belongTogether(PrivateKey key, X509Certificate certificate) {
+    private static boolean isMatchingPair(PrivateKey key, X509Certificate certificate) {
         var publicKey = certificate.getPublicKey();
         var algorithm =
                 switch (publicKey.getAlgorithm()) {

@@ -87,13 +87,13 @@ public final class PeerTls implements TlsProvider {
     public void verifyServer(SSLSession session, String host) throws SSLException {
         if (isVerifiedByJdk(host)
                 || !context().verifiesServers()
-                || CertificateNames.of(certificate(session)).cover(host)) return;
+                || CertificateNames.of(certificate(session)).matches(host)) return;
         throw new SSLPeerUnverifiedException("the certificate is not valid for " + host);
     }
 
     @Override
     public void verifyClient(SSLSession session, SocketAddress remote) throws SSLException {
-        if (!context().demandsCertificates() || !(remote instanceof InetSocketAddress source)) return;
+        if (!context().requiresClientCertificates() || !(remote instanceof InetSocketAddress source)) return;
         var certificate = certificate(session);
         var names = CertificateNames.of(certificate);
         var hosts = memberHosts.get();
@@ -102,7 +102,7 @@ public final class PeerTls implements TlsProvider {
         if (names.isEmpty()
                 || hosts.isEmpty()
                 || covers(names, address)
-                || hosts.stream().anyMatch(names::cover)) return;
+                || hosts.stream().anyMatch(names::matches)) return;
         if (resolvesTo(names, address)) return;
         if (!names.addresses().isEmpty()
                 && hosts.stream().flatMap(host -> resolve(host).stream()).anyMatch(member -> covers(names, member)))
@@ -117,14 +117,14 @@ public final class PeerTls implements TlsProvider {
     }
 
     private static boolean covers(CertificateNames names, InetAddress address) {
-        return names.cover(InetAddresses.toAddrString(address));
+        return names.matches(InetAddresses.toAddrString(address));
     }
 
     /** A wildcard is compared with the result of a reverse lookup. */
     private static boolean resolvesTo(CertificateNames names, InetAddress address) {
         return names.dns().stream()
                 .anyMatch(name -> name.startsWith("*.")
-                        ? names.cover(address.getCanonicalHostName())
+                        ? names.matches(address.getCanonicalHostName())
                         : resolve(name).contains(address));
     }
 

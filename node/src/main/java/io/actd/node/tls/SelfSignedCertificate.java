@@ -47,7 +47,8 @@ public final class SelfSignedCertificate {
      * @param years its validity period
      * @throws TlsException if the files cannot be read or written
      */
-    public static TlsSettings.KeyFiles in(Path directory, Collection<String> hosts, int years) throws TlsException {
+    public static TlsSettings.KeyFiles loadOrCreate(Path directory, Collection<String> hosts, int years)
+            throws TlsException {
         var files = new TlsSettings.KeyFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
         if (Files.exists(files.certificate()) && Files.exists(files.key()) && isValid(files)) return files;
         try {
@@ -107,10 +108,10 @@ public final class SelfSignedCertificate {
         try (var writer = new JcaPEMWriter(text)) {
             writer.writeObject(content);
         }
-        var draft = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.deleteIfExists(draft);
-        Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(draft, text.toString().getBytes(StandardCharsets.US_ASCII));
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        var temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.write(temporary, text.toString().getBytes(StandardCharsets.US_ASCII));
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

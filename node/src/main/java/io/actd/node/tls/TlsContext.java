@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsContext {
     private static final Logger log = LoggerFactory.getLogger(TlsContext.class);
-    private static final long WARN_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long WARN_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /**
      * The material in use. Server and client roles have separate contexts, because they may present different
@@ -53,16 +53,16 @@ public final class TlsContext {
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
             @Nullable X509CRL revoked,
-            SSLContext serving,
+            SSLContext serverContext,
             Supplier<SslContext> clientPorts,
-            SSLContext calling) {
+            SSLContext clientContext) {
         /** Returns a copy with an outdated stamp, so that the files are reloaded later. */
-        Loaded triedAgain(FileStamp old) {
-            return new Loaded(old, own, outgoing, revoked, serving, clientPorts, calling);
+        Loaded withStamp(FileStamp old) {
+            return new Loaded(old, own, outgoing, revoked, serverContext, clientPorts, clientContext);
         }
     }
 
-    private interface Reading<T> {
+    private interface Loader<T> {
         @Nullable
         T read() throws TlsException;
     }
@@ -71,7 +71,7 @@ public final class TlsContext {
     private final List<X509Certificate> trustedCa;
     private final List<Path> watched;
     private volatile Loaded loaded;
-    private @Nullable FileStamp refused;
+    private @Nullable FileStamp rejectedStamp;
     private long warnedNanos;
 
     private TlsContext(TlsSettings settings) throws TlsException {
@@ -111,17 +111,17 @@ public final class TlsContext {
             throws TlsException {
         try {
             var trust = new TrustManager[] {CertificateVerifier.of(settings, trustedCa, revoked)};
-            var serving = context(own, trust);
-            var calling = outgoing == null ? serving : context(outgoing, trust);
+            var serverContext = context(own, trust);
+            var clientContext = outgoing == null ? serverContext : context(outgoing, trust);
             // Lazy, because peers do not need the native library.
             return new Loaded(
                     stamp,
                     own,
                     outgoing,
                     revoked,
-                    serving,
-                    Suppliers.memoize(() -> nettyContext(own, trust[0], serving)),
-                    calling);
+                    serverContext,
+                    Suppliers.memoize(() -> nettyContext(own, trust[0], serverContext)),
+                    clientContext);
         } catch (GeneralSecurityException e) {
             throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
         }
@@ -129,7 +129,7 @@ public final class TlsContext {
 
     private SslContext nettyContext(@Nullable KeyMaterial keys, TrustManager trust, SSLContext jdk) {
         var protocol = settings.protocol();
-        var clientAuth = demandsCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
+        var clientAuth = requiresClientCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
         if (keys != null && isSupportedByOpenSsl(keys)) {
             try {
                 return SslContextBuilder.forServer(keys.key(), keys.chain())
@@ -185,45 +185,45 @@ public final class TlsContext {
      */
     private Loaded current() {
         var stamp = FileStamp.of(watched);
-        return stamp.equals(loaded.stamp()) ? loaded : renew(stamp);
+        return stamp.equals(loaded.stamp()) ? loaded : reload(stamp);
     }
 
-    private synchronized Loaded renew(FileStamp stamp) {
+    private synchronized Loaded reload(FileStamp stamp) {
         if (stamp.equals(loaded.stamp())) return loaded;
         long now = System.nanoTime();
-        boolean triedBefore = Objects.equals(stamp, refused);
-        if (triedBefore && now - warnedNanos < WARN_AGAIN_NANOS) return loaded;
+        boolean triedBefore = Objects.equals(stamp, rejectedStamp);
+        if (triedBefore && now - warnedNanos < WARN_INTERVAL_NANOS) return loaded;
         // Files are reloaded independently: a malformed certificate must not block a revocation.
-        var useless = new ArrayList<String>();
+        var errors = new ArrayList<String>();
         var before = loaded;
         try {
             var next = load(
                     stamp,
-                    orOld(() -> keys(settings.certificate()), before.own(), useless),
-                    orOld(() -> keys(settings.outgoing()), before.outgoing(), useless),
-                    orOld(this::revocations, before.revoked(), useless));
-            loaded = useless.isEmpty() ? next : next.triedAgain(before.stamp());
+                    loadOrKeep(() -> keys(settings.certificate()), before.own(), errors),
+                    loadOrKeep(() -> keys(settings.outgoing()), before.outgoing(), errors),
+                    loadOrKeep(this::revocations, before.revoked(), errors));
+            loaded = errors.isEmpty() ? next : next.withStamp(before.stamp());
         } catch (TlsException e) {
-            useless.add(String.valueOf(e.getMessage()));
+            errors.add(String.valueOf(e.getMessage()));
         }
-        if (useless.isEmpty()) {
-            refused = null;
+        if (errors.isEmpty()) {
+            rejectedStamp = null;
             log.atInfo().addKeyValue("files", watched).log("reloaded TLS files");
         } else {
-            refused = stamp;
+            rejectedStamp = stamp;
             warnedNanos = now;
             log.atWarn()
-                    .addKeyValue("error", String.join("; ", useless))
+                    .addKeyValue("error", String.join("; ", errors))
                     .log("failed to reload TLS files; keeping the previous ones");
         }
         return loaded;
     }
 
-    private static <T> @Nullable T orOld(Reading<T> reading, @Nullable T old, List<String> useless) {
+    private static <T> @Nullable T loadOrKeep(Loader<T> loader, @Nullable T old, List<String> errors) {
         try {
-            return reading.read();
+            return loader.read();
         } catch (TlsException e) {
-            useless.add(String.valueOf(e.getMessage()));
+            errors.add(String.valueOf(e.getMessage()));
             return old;
         }
     }
@@ -235,21 +235,21 @@ public final class TlsContext {
 
     /** The engine for an incoming connection. */
     public SSLEngine server() {
-        return server(current().serving());
+        return server(current().serverContext());
     }
 
     private SSLEngine server(SSLContext context) {
         var engine = context.createSSLEngine();
         engine.setUseClientMode(false);
         var parameters = parameters(engine);
-        parameters.setNeedClientAuth(demandsCertificates());
+        parameters.setNeedClientAuth(requiresClientCertificates());
         engine.setSSLParameters(parameters);
         return engine;
     }
 
     /** The engine for a connection to that host, whose certificate must be valid for it. */
     public SSLEngine client(String host, int port) {
-        var engine = current().calling().createSSLEngine(host, port);
+        var engine = current().clientContext().createSSLEngine(host, port);
         engine.setUseClientMode(true);
         var parameters = parameters(engine);
         if (!settings.selfSigned()) parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -263,7 +263,7 @@ public final class TlsContext {
         parameters.setProtocols(protocol.versions().toArray(String[]::new));
         if (!protocol.cipherSuites().isEmpty()) {
             // The cipher suites of TLS 1.3 are not configurable (spec OP-117).
-            var fixed = Stream.of(parameters.getCipherSuites()).filter(CipherSuites::isOfTls13);
+            var fixed = Stream.of(parameters.getCipherSuites()).filter(CipherSuites::isTls13);
             parameters.setCipherSuites(
                     Stream.concat(fixed, protocol.cipherSuites().stream()).toArray(String[]::new));
         }
@@ -276,7 +276,7 @@ public final class TlsContext {
     }
 
     /** Returns whether clients must present a certificate. A trusted CA file implies that (spec OP-110). */
-    public boolean demandsCertificates() {
-        return settings.authenticate() || settings.trustedCa().isPresent();
+    public boolean requiresClientCertificates() {
+        return settings.requireClientCert() || settings.trustedCa().isPresent();
     }
 }

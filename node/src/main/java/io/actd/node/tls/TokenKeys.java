@@ -32,22 +32,22 @@ public final class TokenKeys {
      * @throws TlsException if a file is missing or malformed, or its key does not suit the algorithm
      */
     public static JwtTokenProvider read(
-            String method, Optional<Path> publicFile, Optional<Path> privateFile, Duration life) throws TlsException {
+            String method, Optional<Path> publicFile, Optional<Path> privateFile, Duration ttl) throws TlsException {
         var file = privateFile.or(() -> publicFile).orElseThrow();
         Key signing;
-        Key checking;
+        Key verifying;
         if (method.startsWith("HS")) {
             signing = secret(PemFiles.read(file), Integer.parseInt(method.substring(2)) / 8);
-            checking = signing;
+            verifying = signing;
         } else {
             var own = privateFile.isPresent() ? PemFiles.privateKey(file) : null;
             signing = own;
-            checking = own != null && publicFile.isEmpty()
+            verifying = own != null && publicFile.isEmpty()
                     ? publicKey(file, own)
                     : PemFiles.publicKey(publicFile.orElseThrow());
         }
         try {
-            return new JwtTokenProvider(method, signing, checking, life);
+            return new JwtTokenProvider(method, signing, verifying, ttl);
         } catch (IllegalArgumentException e) {
             throw new TlsException(
                     "--auth-token: " + file + " cannot be used with " + method + ": " + e.getMessage(), e);
@@ -58,17 +58,16 @@ public final class TokenKeys {
      * Pads a short secret with zeros to the length that the library requires. HMAC does the same, so signatures do not
      * change.
      */
-    private static Key secret(byte[] content, int leastBytes) {
-        return new SecretKeySpec(
-                Arrays.copyOf(content, Math.max(content.length, leastBytes)), "HmacSHA" + leastBytes * 8);
+    private static Key secret(byte[] content, int minBytes) {
+        return new SecretKeySpec(Arrays.copyOf(content, Math.max(content.length, minBytes)), "HmacSHA" + minBytes * 8);
     }
 
     private static PublicKey publicKey(Path file, PrivateKey own) throws TlsException {
         try {
-            var half = publicHalf(PrivateKeyFactory.createKey(own.getEncoded()));
-            if (half != null) {
+            var derived = derivePublicKey(PrivateKeyFactory.createKey(own.getEncoded()));
+            if (derived != null) {
                 return new JcaPEMKeyConverter()
-                        .getPublicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(half));
+                        .getPublicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(derived));
             }
         } catch (IOException e) {
             throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);
@@ -76,7 +75,7 @@ public final class TokenKeys {
         throw new TlsException(file + ": unsupported key type for signing tokens");
     }
 
-    private static @Nullable AsymmetricKeyParameter publicHalf(AsymmetricKeyParameter own) {
+    private static @Nullable AsymmetricKeyParameter derivePublicKey(AsymmetricKeyParameter own) {
         return switch (own) {
             case RSAPrivateCrtKeyParameters rsa ->
                 new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());

@@ -35,7 +35,7 @@ final class CallTrace implements Trace {
     public void onProposed(long id) {
         requestId = id;
         proposedNanos = System.nanoTime();
-        tracing.follow(id, this);
+        tracing.track(id, this);
     }
 
     void applied(long persistedAt, long committedAt, long now) {
@@ -48,13 +48,13 @@ final class CallTrace implements Trace {
     public void finish(int code) {
         long now = System.nanoTime();
         if (appliedNanos != 0) {
-            long at = stage("proposed", times.nanoTime(), proposedNanos);
-            at = stage("in the log", at, persistedNanos);
-            at = stage("committed", at, committedNanos);
-            at = stage("applied", at, appliedNanos);
-            stage("answered", at, now);
+            long at = recordStage("proposed", times.nanoTime(), proposedNanos);
+            at = recordStage("in the log", at, persistedNanos);
+            at = recordStage("committed", at, committedNanos);
+            at = recordStage("applied", at, appliedNanos);
+            recordStage("answered", at, now);
         } else if (requestId != 0) {
-            tracing.forget(requestId);
+            tracing.untrack(requestId);
         }
         span.setAttribute("rpc.system", "grpc");
         span.setAttribute("rpc.grpc.status_code", code);
@@ -63,12 +63,12 @@ final class CallTrace implements Trace {
     }
 
     /** Records a child span and returns its end time. */
-    private long stage(String name, long begun, long ended) {
-        long end = Math.max(begun, ended);
+    private long recordStage(String name, long startNanos, long endNanos) {
+        long end = Math.max(startNanos, endNanos);
         tracing.tracer()
                 .spanBuilder(name)
                 .setParent(context)
-                .setStartTimestamp(times.epochNanos(begun), TimeUnit.NANOSECONDS)
+                .setStartTimestamp(times.epochNanos(startNanos), TimeUnit.NANOSECONDS)
                 .startSpan()
                 .end(times.epochNanos(end), TimeUnit.NANOSECONDS);
         return end;

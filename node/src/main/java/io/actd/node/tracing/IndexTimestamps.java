@@ -1,29 +1,29 @@
 package io.actd.node.tracing;
 
 /**
- * Records when one stage, such as commit, reached each log index. Keeps the last {@link #KEPT} records. Thread-safe.
+ * Records when one stage, such as commit, reached each log index. Keeps the last {@link #CAPACITY} records. Thread-safe.
  */
 final class IndexTimestamps {
-    private static final int KEPT = 4096;
+    private static final int CAPACITY = 4096;
 
-    private final long[] indices = new long[KEPT];
-    private final long[] nanos = new long[KEPT];
-    private long reached;
+    private final long[] indices = new long[CAPACITY];
+    private final long[] nanos = new long[CAPACITY];
+    private long record;
 
-    synchronized void reached(long index, long now) {
-        int place = (int) (reached++ % KEPT);
-        indices[place] = index;
-        nanos[place] = now;
+    synchronized void record(long index, long now) {
+        int slot = (int) (record++ % CAPACITY);
+        indices[slot] = index;
+        nanos[slot] = now;
     }
 
     /**
      * Returns when the stage reached the index, or {@code otherwise} if it has not. For an evicted index, returns the
      * oldest time kept.
      */
-    synchronized long when(long index, long otherwise) {
+    synchronized long timeOf(long index, long otherwise) {
         long found = otherwise;
-        for (long i = reached - 1; i >= Math.max(0, reached - KEPT) && indices[(int) (i % KEPT)] >= index; i--) {
-            found = nanos[(int) (i % KEPT)];
+        for (long i = record - 1; i >= Math.max(0, record - CAPACITY) && indices[(int) (i % CAPACITY)] >= index; i--) {
+            found = nanos[(int) (i % CAPACITY)];
         }
         return found;
     }

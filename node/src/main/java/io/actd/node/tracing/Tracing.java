@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Tracing implements AutoCloseable {
     private static final String PARENT = "traceparent";
-    private static final Duration SEND_EVERY = Duration.ofSeconds(1);
-    private static final long LAST_SPANS_MILLIS = 500;
+    private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
+    private static final long SHUTDOWN_TIMEOUT_MILLIS = 500;
     private static final double MILLION = 1e6;
     /** A strong reference, without which the logger and its handler would be garbage-collected. */
     private static final Logger SDK = Logger.getLogger("io.opentelemetry");
@@ -47,11 +47,11 @@ public final class Tracing implements AutoCloseable {
     private final IndexTimestamps persisted = new IndexTimestamps();
     private final IndexTimestamps committed = new IndexTimestamps();
     /** The traced calls whose commands are in flight, by request ID. */
-    private final Map<Long, CallTrace> underWay = new ConcurrentHashMap<>();
+    private final Map<Long, CallTrace> inFlight = new ConcurrentHashMap<>();
 
     /** Starts the exporter. The collector need not be reachable. */
     public Tracing(TracingFlags flags) {
-        intoOurLog();
+        redirectSdkLog();
         var resource = Attributes.builder().put("service.name", flags.serviceName());
         if (!flags.instanceId().isEmpty()) resource.put("service.instance.id", flags.instanceId());
         var exporter = OtlpGrpcSpanExporter.builder()
@@ -59,16 +59,16 @@ public final class Tracing implements AutoCloseable {
                 .build();
         this.provider = SdkTracerProvider.builder()
                 .setResource(Resource.getDefault().merge(Resource.create(resource.build())))
-                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(flags.perMillion() / MILLION)))
+                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(flags.samplesPerMillion() / MILLION)))
                 .addSpanProcessor(BatchSpanProcessor.builder(exporter)
-                        .setScheduleDelay(SEND_EVERY)
+                        .setScheduleDelay(EXPORT_INTERVAL)
                         .build())
                 .build();
         this.tracer = provider.get("io.actd");
     }
 
     /** Redirects the SDK's java.util.logging output, which would otherwise corrupt the log format. */
-    private static void intoOurLog() {
+    private static void redirectSdkLog() {
         SDK.setUseParentHandlers(false);
         if (SDK.getHandlers().length > 0) return;
         var log = LoggerFactory.getLogger(Tracing.class);
@@ -109,35 +109,35 @@ public final class Tracing implements AutoCloseable {
         return tracer;
     }
 
-    void follow(long requestId, CallTrace call) {
-        underWay.put(requestId, call);
+    void track(long requestId, CallTrace call) {
+        inFlight.put(requestId, call);
     }
 
-    void forget(long requestId) {
-        underWay.remove(requestId);
+    void untrack(long requestId) {
+        inFlight.remove(requestId);
     }
 
     /** As {@link io.actd.actors.api.MemberMetrics#persisted}. */
     public void persisted(long index) {
-        persisted.reached(index, System.nanoTime());
+        persisted.record(index, System.nanoTime());
     }
 
     /** As {@link io.actd.actors.api.MemberMetrics#committed}. */
     public void committed(long index) {
-        committed.reached(index, System.nanoTime());
+        committed.record(index, System.nanoTime());
     }
 
     /** As {@link io.actd.actors.api.MemberMetrics#applied(long, long)}. */
     public void applied(long requestId, long index) {
-        var call = underWay.isEmpty() ? null : underWay.remove(requestId);
+        var call = inFlight.isEmpty() ? null : inFlight.remove(requestId);
         if (call == null) return;
         long now = System.nanoTime();
-        call.applied(persisted.when(index, now), committed.when(index, now), now);
+        call.applied(persisted.timeOf(index, now), committed.timeOf(index, now), now);
     }
 
     /** Flushes the remaining spans, waiting at most 500 ms for the collector. */
     @Override
     public void close() {
-        provider.shutdown().join(LAST_SPANS_MILLIS, TimeUnit.MILLISECONDS);
+        provider.shutdown().join(SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -90,7 +90,7 @@ class ConfigValidatorTest {
                 "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b|--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive",
                 "--listen-peer-urls=https://127.0.0.1:1|cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented",
             })
-    void refused(String args, String text) {
+    void invalidFlags_areRejected(String args, String text) {
         assertEquals(
                 text, assertThrows(ConfigException.class, () -> config(args)).getMessage());
     }
@@ -109,7 +109,7 @@ class ConfigValidatorTest {
                 // V22
                 "--logger=capnslog|--logger=capnslog is removed in v3.5",
             })
-    void refused_for_the_log(String args, String text) {
+    void invalidLogFlags_areRejected(String args, String text) {
         assertEquals(
                 text,
                 assertThrows(ConfigException.class, () -> LogSettings.from(settings(args)))
@@ -117,20 +117,22 @@ class ConfigValidatorTest {
     }
 
     @Test // OP-122
-    void no_flags_at_all() throws Exception {
+    void noFlags_useEtcdDefaults() throws Exception {
         var config = config("");
         assertEquals("default.etcd/member/wal", config.walDir().toString());
-        assertEquals(2L << 30, config.history().quotaBytes());
-        var identity = InitialCluster.of(config).founded();
+        assertEquals(2L << 30, config.storage().quotaBytes());
+        var identity = InitialCluster.of(config).bootstrapIdentity();
         assertEquals("8e9e05c52164694d", MemberIds.hex(identity.self().getID()));
         assertEquals("default", identity.self().getName());
         assertEquals(List.of("http://localhost:2379"), identity.self().getClientURLsList());
-        assertEquals(1, identity.all().size());
+        assertEquals(1, identity.members().size());
     }
 
     @Test // OP-34
-    void name_alone_founds_a_cluster_of_its_own() throws Exception {
-        assertEquals("a", InitialCluster.of(config("--name=a")).founded().self().getName());
+    void onlyNameGiven_bootstrapsSingleMemberCluster() throws Exception {
+        assertEquals(
+                "a",
+                InitialCluster.of(config("--name=a")).bootstrapIdentity().self().getName());
         assertEquals("a.etcd", config("--name=a").dataDir().toString());
     }
 
@@ -145,7 +147,7 @@ class ConfigValidatorTest {
                 "--initial-cluster=default=http://127.0.0.1:1|--initial-cluster has default=http://127.0.0.1:1 but missing from --initial-advertise-peer-urls=http://localhost:2380",
                 "--initial-cluster=default=http://127.0.0.1:1 --initial-advertise-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2|--initial-advertise-peer-urls has http://127.0.0.1:1,http://127.0.0.1:2 but missing from --initial-cluster=default=http://127.0.0.1:1",
             })
-    void no_cluster_to_begin_with(String args, String text) {
+    void inconsistentInitialCluster_isRejected(String args, String text) {
         assertEquals(
                 text,
                 assertThrows(ConfigException.class, () -> InitialCluster.of(config(args)))
@@ -153,35 +155,35 @@ class ConfigValidatorTest {
     }
 
     @Test // OP-33 (b): names are compared by address
-    void localhost_is_its_address() {
+    void localhostAndLoopbackAddress_match() {
         assertDoesNotThrow(() -> InitialCluster.of(config("--initial-cluster=default=http://127.0.0.1:2380")));
     }
 
     @ParameterizedTest // OP-93
     @CsvSource({"periodic,1,PT1H", "periodic,30m,PT30M"})
-    void periodic_retention(String mode, String retention, Duration expected) throws Exception {
+    void periodicRetention_acceptsHoursOrDuration(String mode, String retention, Duration expected) throws Exception {
         var config = config("--auto-compaction-mode=" + mode + " --auto-compaction-retention=" + retention);
-        assertEquals(new AutoCompaction.Periodic(expected), config.history().autoCompaction());
+        assertEquals(new AutoCompaction.Periodic(expected), config.storage().autoCompaction());
     }
 
     @Test // OP-93
-    void revision_retention_and_off() throws Exception {
+    void revisionRetention_isParsedAndOffByDefault() throws Exception {
         var config = config("--auto-compaction-mode=revision --auto-compaction-retention=1000");
-        assertEquals(new AutoCompaction.Revisions(1000), config.history().autoCompaction());
-        assertEquals(AutoCompaction.Off.INSTANCE, config("").history().autoCompaction());
+        assertEquals(new AutoCompaction.Revisions(1000), config.storage().autoCompaction());
+        assertEquals(AutoCompaction.Off.INSTANCE, config("").storage().autoCompaction());
     }
 
     @Test // §2.1
-    void negative_quota_is_none() throws Exception {
-        assertEquals(-1, config("--quota-backend-bytes=-5").history().quotaBytes());
+    void negativeQuota_disablesQuota() throws Exception {
+        assertEquals(-1, config("--quota-backend-bytes=-5").storage().quotaBytes());
     }
 
     @Test // not in etcd
-    void disk_reserve() throws Exception {
-        assertEquals(256 << 20, config("").history().diskReserveBytes());
-        assertEquals(1 << 20, config("--disk-reserve-bytes=1048576").history().diskReserveBytes());
-        assertEquals(0, config("--disk-reserve-bytes=0").history().diskReserveBytes());
-        var refused = assertThrows(UsageException.class, () -> config("--disk-reserve-bytes=-1"));
-        assertEquals("invalid value \"-1\" for flag -disk-reserve-bytes: parse error", refused.getMessage());
+    void diskReserve_hasDefaultAndRejectsNegative() throws Exception {
+        assertEquals(256 << 20, config("").storage().diskReserveBytes());
+        assertEquals(1 << 20, config("--disk-reserve-bytes=1048576").storage().diskReserveBytes());
+        assertEquals(0, config("--disk-reserve-bytes=0").storage().diskReserveBytes());
+        var error = assertThrows(UsageException.class, () -> config("--disk-reserve-bytes=-1"));
+        assertEquals("invalid value \"-1\" for flag -disk-reserve-bytes: parse error", error.getMessage());
     }
 }

@@ -33,21 +33,21 @@ class InitialClusterTest {
         return Member.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls)).build();
     }
 
-    private static String refusal(ClusterDescription running) throws Exception {
+    private static String joinError(ClusterDescription running) throws Exception {
         var joining = joining();
-        return assertThrows(ConfigException.class, () -> joining.joined(running))
+        return assertThrows(ConfigException.class, () -> joining.joinIdentity(running))
                 .getMessage();
     }
 
     @Test
-    void founders_computeTheSameIds() throws Exception {
+    void initialMembers_computeTheSameIds() throws Exception {
         var a = cluster("--name=a", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:1")
-                .founded();
+                .bootstrapIdentity();
         var b = cluster("--name=b", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:2")
-                .founded();
-        assertEquals(a.all(), b.all());
+                .bootstrapIdentity();
+        assertEquals(a.members(), b.members());
         assertEquals(a.clusterId(), b.clusterId());
-        assertEquals(3, a.all().size());
+        assertEquals(3, a.members().size());
         assertEquals("b", b.self().getName());
         assertEquals(
                 MemberIds.initial(List.of("http://127.0.0.1:2"), "etcd-cluster"),
@@ -56,7 +56,7 @@ class InitialClusterTest {
     }
 
     @Test
-    void restoredDirectory_takesOnlyFlagsForTheSameMemberOfTheSameCluster() throws Exception {
+    void restoredDirectory_acceptsOnlyMatchingFlags() throws Exception {
         var urls = Map.of(
                 "a",
                 List.of("http://127.0.0.1:1"),
@@ -81,8 +81,8 @@ class InitialClusterTest {
     @Test
     void anotherToken_isAnotherCluster() throws Exception {
         var at = "--initial-advertise-peer-urls=http://127.0.0.1:1";
-        var one = cluster("--name=a", THREE, at).founded();
-        var other = cluster("--name=a", THREE, at, "--initial-cluster-token=x").founded();
+        var one = cluster("--name=a", THREE, at).bootstrapIdentity();
+        var other = cluster("--name=a", THREE, at, "--initial-cluster-token=x").bootstrapIdentity();
         assertEquals(false, one.clusterId() == other.clusterId());
         assertEquals(false, one.self().getID() == other.self().getID());
     }
@@ -93,15 +93,15 @@ class InitialClusterTest {
                 "--name=a",
                 "--initial-cluster=a=http://127.0.0.1:9,a=http://127.0.0.1:1,b=http://127.0.0.1:2",
                 "--initial-advertise-peer-urls=http://127.0.0.1:1,http://127.0.0.1:9");
-        var self = cluster.founded().self();
+        var self = cluster.bootstrapIdentity().self();
         assertEquals(List.of("http://127.0.0.1:1", "http://127.0.0.1:9"), self.getPeerURLsList());
         assertEquals(
                 List.of("http://127.0.0.1:2"),
-                cluster.others().stream().map(List::getFirst).toList());
+                cluster.peerUrls().stream().map(List::getFirst).toList());
     }
 
     @Test
-    void joiningMember_isTheOneOfItsUrls() throws Exception {
+    void joiningMember_isIdentifiedByPeerUrls() throws Exception {
         var running = new ClusterDescription(
                 7,
                 "3.6.0",
@@ -109,16 +109,16 @@ class InitialClusterTest {
                         member(1, "http://localhost:2"), // the same address under another name
                         member(2, "http://127.0.0.1:3"),
                         member(3, "http://127.0.0.1:1")));
-        var identity = joining().joined(running);
+        var identity = joining().joinIdentity(running);
         assertEquals(2, identity.self().getID());
         assertEquals("c", identity.self().getName());
         assertEquals(7, identity.clusterId());
         assertEquals(Start.JOIN, identity.start());
-        assertEquals(running.members(), identity.all());
+        assertEquals(running.members(), identity.members());
     }
 
     @Test
-    void othersThanListed_areRefused() throws Exception {
+    void membershipDiffersFromFlags_isRejected() throws Exception {
         var two = new ClusterDescription(
                 7, "", List.of(member(1, "http://127.0.0.1:1"), member(2, "http://127.0.0.1:2")));
         assertEquals(
@@ -126,15 +126,15 @@ class InitialClusterTest {
                         + "&{ID:1 RaftAttributes:{PeerURLs:[http://127.0.0.1:1] IsLearner:false} Attributes:{Name: ClientURLs:[]}} "
                         + "&{ID:2 RaftAttributes:{PeerURLs:[http://127.0.0.1:2] IsLearner:false} Attributes:{Name: ClientURLs:[]}}"
                         + "] RemovedMemberIDs:[]}: member count is unequal",
-                refusal(two));
-        var strangers = new ClusterDescription(
+                joinError(two));
+        var mismatched = new ClusterDescription(
                 7,
                 "",
                 List.of(
                         member(1, "http://127.0.0.1:1"),
                         member(2, "http://127.0.0.1:2"),
                         member(3, "http://127.0.0.1:4")));
-        var text = refusal(strangers);
+        var text = joinError(mismatched);
         assertEquals(
                 "PeerURLs: no match found for existing member (3, [http://127.0.0.1:4]), last resolver error (none)",
                 text.substring(text.indexOf("PeerURLs: no match")));
@@ -149,9 +149,9 @@ class InitialClusterTest {
                         member(1, "http://127.0.0.1:1"),
                         learner(2, "http://127.0.0.1:2"),
                         learner(3, "http://127.0.0.1:3")));
-        assertEquals("membership: too many learner members in cluster", refusal(learners));
+        assertEquals("membership: too many learner members in cluster", joinError(learners));
         var allowed = cluster("--name=c", THREE, "--initial-cluster-state=existing", "--max-learners=2");
-        assertEquals(3, allowed.joined(learners).self().getID());
+        assertEquals(3, allowed.joinIdentity(learners).self().getID());
     }
 
     private static Member learner(long id, String peerUrl) {
@@ -159,27 +159,27 @@ class InitialClusterTest {
     }
 
     @Test
-    void nameThatNobodyKnows_isNotMatched() { // spec OP-33 b
-        var refusal = assertThrows(
+    void unresolvableHost_isRejected() { // spec OP-33 b
+        var error = assertThrows(
                 ConfigException.class,
                 () -> cluster(
                         "--name=a",
                         "--initial-cluster=a=http://nowhere.invalid:1",
                         "--initial-advertise-peer-urls=http://127.0.0.1:1"));
         assertTrue(
-                String.valueOf(refusal.getMessage())
+                String.valueOf(error.getMessage())
                         .matches("failed to resolve nowhere\\.invalid.* to match --initial-cluster"),
-                refusal.getMessage());
+                error.getMessage());
     }
 
     @Test
-    void forcedNewCluster_isAskedForByFlag() throws Exception { // spec OP-52
+    void forceNewClusterFlag_selectsStartMode() throws Exception { // spec OP-52
         var config = NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of("--force-new-cluster")));
         assertEquals(
-                Start.FORCE_NEW_CLUSTER, MemberIdentity.restarted(config, 1, 2).start());
+                Start.FORCE_NEW_CLUSTER, MemberIdentity.forRestart(config, 1, 2).start());
         assertEquals(
                 Start.BOOTSTRAP,
-                MemberIdentity.restarted(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of())), 1, 2)
+                MemberIdentity.forRestart(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of())), 1, 2)
                         .start());
     }
 }

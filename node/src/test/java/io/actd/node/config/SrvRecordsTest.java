@@ -48,30 +48,30 @@ class SrvRecordsTest {
     private void serve() {
         try {
             while (true) {
-                var question = new DatagramPacket(new byte[512], 512);
-                socket.receive(question);
-                byte[] answer = answer(Arrays.copyOf(question.getData(), question.getLength()));
-                socket.send(new DatagramPacket(answer, answer.length, question.getSocketAddress()));
+                var request = new DatagramPacket(new byte[512], 512);
+                socket.receive(request);
+                byte[] response = response(Arrays.copyOf(request.getData(), request.getLength()));
+                socket.send(new DatagramPacket(response, response.length, request.getSocketAddress()));
             }
         } catch (IOException e) {
             // closed
         }
     }
 
-    private byte[] answer(byte[] question) throws IOException {
+    private byte[] response(byte[] request) throws IOException {
         int end = 12;
-        while (question[end] != 0) end += question[end] + 1;
+        while (request[end] != 0) end += request[end] + 1;
         end += 5; // the name's last byte, type and class
-        var asked = new String(question, 12, end - 17, StandardCharsets.US_ASCII);
-        boolean known = asked.contains("_etcd-server-blue");
+        var queryName = new String(request, 12, end - 17, StandardCharsets.US_ASCII);
+        boolean known = queryName.contains("_etcd-server-blue");
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
-        out.write(question, 0, 2);
+        out.write(request, 0, 2);
         out.writeShort(known ? 0x8180 : 0x8183);
         out.writeShort(1);
         out.writeShort(known ? 2 : 0);
         out.writeInt(0);
-        out.write(question, 12, end - 12);
+        out.write(request, 12, end - 12);
         for (int port : known ? ports : List.<Integer>of()) {
             out.writeShort(0xc00c); // a pointer to the queried name
             out.writeShort(33);
@@ -87,19 +87,19 @@ class SrvRecordsTest {
         return bytes.toByteArray();
     }
 
-    private Map<String, List<Url>> founders(String suffix, String own) throws Exception {
+    private Map<String, List<Url>> initialMembers(String suffix, String own) throws Exception {
         var servers = "dns://127.0.0.1:" + socket.getLocalPort();
-        return SrvRecords.founders(servers, "example.org", suffix, "me", List.of(Url.parse(own)));
+        return SrvRecords.initialMembers(servers, "example.org", suffix, "me", List.of(Url.parse(own)));
     }
 
     @Test
-    void ownRecord_hasTheName_othersANumber() throws Exception {
-        var founders = founders("blue", "http://127.0.0.1:2381");
-        assertEquals("{0=[http://localhost:2380], me=[http://localhost:2381]}", founders.toString());
+    void srvRecords_nameThisMemberAndNumberPeers() throws Exception {
+        var initialMembers = initialMembers("blue", "http://127.0.0.1:2381");
+        assertEquals("{0=[http://localhost:2380], me=[http://localhost:2381]}", initialMembers.toString());
     }
 
     @Test
-    void members_foundOneCluster(@TempDir Path dir) throws Exception {
+    void twoMembers_bootstrapOneCluster(@TempDir Path dir) throws Exception {
         ports = List.of(Ports.free(), Ports.free());
         var starts = ports.stream()
                 .<Callable<Actd>>map(port -> () -> Actd.start(Map.of(
@@ -132,10 +132,10 @@ class SrvRecordsTest {
     }
 
     @Test
-    void whatIsMissing_isSaid() {
-        var without = assertThrows(ConfigException.class, () -> founders("blue", "http://127.0.0.1:9"));
+    void missingRecords_areReported() {
+        var without = assertThrows(ConfigException.class, () -> initialMembers("blue", "http://127.0.0.1:9"));
         assertEquals("cannot find local etcd member \"me\" in SRV records", without.getMessage());
-        var none = assertThrows(ConfigException.class, () -> founders("", "http://127.0.0.1:2381"));
+        var none = assertThrows(ConfigException.class, () -> initialMembers("", "http://127.0.0.1:2381"));
         assertEquals(true, none.getMessage().startsWith("error querying DNS SRV records: _etcd-server-ssl._tcp."));
     }
 }

@@ -30,19 +30,21 @@ class DiscoveryTest {
     @TempDir
     static Path dir;
 
-    private static Actd registry;
+    private static Actd discoveryCluster;
     private static Client client;
 
     @BeforeAll
     static void start() throws Exception {
-        registry = Actd.start(flags("registry"));
-        client = Client.builder().endpoints(registry.clientUrls().getFirst()).build();
+        discoveryCluster = Actd.start(flags("registry"));
+        client = Client.builder()
+                .endpoints(discoveryCluster.clientUrls().getFirst())
+                .build();
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        registry.close();
+        discoveryCluster.close();
     }
 
     private static String freePeer() {
@@ -65,7 +67,8 @@ class DiscoveryTest {
         flags.put("discovery-token", token);
         // No server listens at the first endpoint.
         flags.put(
-                "discovery-endpoints", freePeer() + "," + registry.clientUrls().getFirst());
+                "discovery-endpoints",
+                freePeer() + "," + discoveryCluster.clientUrls().getFirst());
         return flags;
     }
 
@@ -73,22 +76,22 @@ class DiscoveryTest {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private static void size(String token, String size) throws Exception {
+    private static void putSize(String token, String size) throws Exception {
         client.getKVClient()
                 .put(bytes("/_etcd/registry/" + token + "/_config/size"), bytes(size))
                 .get(10, TimeUnit.SECONDS);
     }
 
-    private static String refusal(String name, String token) throws IOException {
+    private static String startupError(String name, String token) throws IOException {
         var flags = flags(name, token);
-        var refused =
+        var rejected =
                 assertThrows(StartupException.class, () -> Actd.start(flags).close());
-        return String.valueOf(refused.getMessage());
+        return String.valueOf(rejected.getMessage());
     }
 
     @Test
-    void threeFindEachOther_theFourthComesTooLate() throws Exception {
-        size("three", "3");
+    void sizeThree_bootstrapsThreeAndRejectsFourth() throws Exception {
+        putSize("three", "3");
         var starting = new ArrayList<CompletableFuture<Actd>>();
         for (var name : List.of("m1", "m2", "m3")) {
             var flags = flags(name, "three");
@@ -114,14 +117,14 @@ class DiscoveryTest {
                             .map(member -> member.getName())
                             .sorted()
                             .toList());
-            assertEquals("failed to join discovery cluster (discovery: cluster is full)", refusal("m4", "three"));
+            assertEquals("failed to join discovery cluster (discovery: cluster is full)", startupError("m4", "three"));
         } finally {
             members.parallelStream().forEach(Actd::close);
         }
     }
 
     @Test
-    void registryWithTlsAndUsers_isReached() throws Exception {
+    void discoveryClusterWithTlsAndAuth_isReached() throws Exception {
         new TestCa(dir, "ca.crt").issue("own", "own", "127.0.0.1");
         var own = flags("secure");
         own.putAll(Map.of(
@@ -160,18 +163,19 @@ class DiscoveryTest {
                     "root",
                     "discovery-password",
                     "secret"));
-            try (var founder = Actd.start(flags)) {
-                assertEquals(true, founder.isLeader());
+            try (var member = Actd.start(flags)) {
+                assertEquals(true, member.isLeader());
             }
         }
     }
 
     @Test
-    void sizeIsMissingOrNoNumber() throws Exception {
-        assertEquals("failed to join discovery cluster (discovery: size key not found)", refusal("lost", "nobody's"));
-        size("bad", "three");
-        assertEquals("failed to join discovery cluster (discovery: size key is bad)", refusal("lost", "bad"));
-        size("none", "0");
-        assertEquals("failed to join discovery cluster (discovery: size key is bad)", refusal("lost", "none"));
+    void missingOrInvalidSize_failsStartup() throws Exception {
+        assertEquals(
+                "failed to join discovery cluster (discovery: size key not found)", startupError("lost", "nobody's"));
+        putSize("bad", "three");
+        assertEquals("failed to join discovery cluster (discovery: size key is bad)", startupError("lost", "bad"));
+        putSize("none", "0");
+        assertEquals("failed to join discovery cluster (discovery: size key is bad)", startupError("lost", "none"));
     }
 }

@@ -21,13 +21,13 @@ class CommandLineTest {
         return CommandLine.parse(table, List.of(args));
     }
 
-    private String refusal(String... args) {
+    private String usageError(String... args) {
         return String.valueOf(
                 assertThrows(UsageException.class, () -> parse(args)).getMessage());
     }
 
     @Test // OP-1
-    void one_dash_or_two_and_equals_or_next_word() throws Exception {
+    void anyDashAndValueSyntax_isAccepted() throws Exception {
         assertEquals("a", parse("--name=a").text("name"));
         assertEquals("a", parse("-name=a").text("name"));
         assertEquals("a", parse("--name", "a").text("name"));
@@ -37,7 +37,7 @@ class CommandLineTest {
     }
 
     @Test // OP-1
-    void boolean_never_takes_the_next_word() throws Exception {
+    void booleanFlag_doesNotConsumeNextArgument() throws Exception {
         assertTrue(parse("--force-new-cluster").bool("force-new-cluster"));
         assertFalse(parse("--pre-vote=false").bool("pre-vote"));
         var stray = assertThrows(ConfigException.class, () -> parse("--pre-vote", "false"));
@@ -46,29 +46,30 @@ class CommandLineTest {
 
     @ParameterizedTest // OP-1
     @CsvSource({"1,true", "t,true", "T,true", "TRUE,true", "True,true", "0,false", "f,false", "F,false", "FALSE,false"})
-    void boolean_spellings(String text, boolean value) throws Exception {
+    void goBooleanSpellings_areAccepted(String text, boolean value) throws Exception {
         assertEquals(value, parse("--pre-vote=" + text).bool("pre-vote"));
     }
 
     @Test // OP-1
-    void two_dashes_alone_end_the_flags() throws Exception {
+    void doubleDash_terminatesFlags() throws Exception {
         assertEquals("a", parse("--name=a", "--").text("name"));
         var stray = assertThrows(ConfigException.class, () -> parse("--", "--name=a"));
         assertEquals("\"--name=a\" is not a valid flag", stray.getMessage());
     }
 
     @Test // §1 table: exit 2
-    void wrong_usage_names_the_flag() {
-        assertEquals("flag provided but not defined: -foo", refusal("--foo"));
-        assertEquals("flag needs an argument: -name", refusal("--name"));
+    void usageError_namesTheFlag() {
+        assertEquals("flag provided but not defined: -foo", usageError("--foo"));
+        assertEquals("flag needs an argument: -name", usageError("--name"));
         assertEquals(
-                "invalid value \"abc\" for flag -heartbeat-interval: parse error", refusal("--heartbeat-interval=abc"));
-        assertEquals("invalid value \"-1\" for flag -max-wals: parse error", refusal("--max-wals=-1"));
-        assertEquals("invalid boolean value \"x\" for -pre-vote: parse error", refusal("--pre-vote=x"));
+                "invalid value \"abc\" for flag -heartbeat-interval: parse error",
+                usageError("--heartbeat-interval=abc"));
+        assertEquals("invalid value \"-1\" for flag -max-wals: parse error", usageError("--max-wals=-1"));
+        assertEquals("invalid boolean value \"x\" for -pre-vote: parse error", usageError("--pre-vote=x"));
         // OP-2: a bare number is no duration
         assertEquals(
                 "invalid value \"3\" for flag -grpc-keepalive-interval: parse error",
-                refusal("--grpc-keepalive-interval=3"));
+                usageError("--grpc-keepalive-interval=3"));
     }
 
     @ParameterizedTest // V1
@@ -78,25 +79,25 @@ class CommandLineTest {
         "localhost:2379, 'URL scheme must be http, https, unix, or unixs: localhost:2379'",
         "http://localhost, 'URL address does not have the form \"host:port\": http://localhost'",
     })
-    void bad_url(String url, String why) {
+    void invalidUrl_isRejected(String url, String reason) {
         assertEquals(
-                "invalid value \"" + url + "\" for flag -listen-client-urls: " + why,
-                refusal("--listen-client-urls", url));
+                "invalid value \"" + url + "\" for flag -listen-client-urls: " + reason,
+                usageError("--listen-client-urls", url));
     }
 
     @Test // V6
-    void unknown_cluster_state() {
-        assertTrue(refusal("--initial-cluster-state=foo")
+    void unknownClusterState_isRejected() {
+        assertTrue(usageError("--initial-cluster-state=foo")
                 .startsWith("invalid value \"foo\" for flag -initial-cluster-state: "));
     }
 
     @Test // OP-21
-    void unknown_gate() {
-        assertTrue(refusal("--feature-gates=Foo=true").endsWith("unrecognized feature gate: Foo"));
+    void unknownFeatureGate_isRejected() {
+        assertTrue(usageError("--feature-gates=Foo=true").endsWith("unrecognized feature gate: Foo"));
     }
 
     @Test // OP-21
-    void gate_named_beats_its_stage() throws Exception {
+    void namedGate_overridesItsStage() throws Exception {
         var gates = parse("--feature-gates=LeaseCheckpoint=false,AllAlpha=true").gates();
         assertEquals(false, gates.get(FeatureGate.LeaseCheckpoint));
         assertEquals(true, gates.get(FeatureGate.CompactHashCheck));
@@ -104,15 +105,15 @@ class CommandLineTest {
     }
 
     @Test // OP-21, L-7
-    void remaining_life_of_leases_is_replicated_unless_switched_off() throws Exception {
-        assertEquals(Duration.ofMinutes(5), NodeConfig.of(parse()).leaseCheckpoints());
+    void leaseCheckpoints_areEnabledByDefault() throws Exception {
+        assertEquals(Duration.ofMinutes(5), NodeConfig.of(parse()).leaseCheckpointInterval());
         var off = parse("--feature-gates=LeaseCheckpoint=false");
-        assertEquals(Duration.ZERO, NodeConfig.of(off).leaseCheckpoints());
+        assertEquals(Duration.ZERO, NodeConfig.of(off).leaseCheckpointInterval());
         assertEquals(false, off.gates().get(FeatureGate.LeaseCheckpointPersist));
     }
 
     @Test // OP-9
-    void old_names_work_but_not_beside_the_new_ones() throws Exception {
+    void deprecatedName_worksUnlessCombinedWithCurrent() throws Exception {
         var old =
                 parse("--experimental-watch-progress-notify-interval=5s", "--experimental-initial-corrupt-check=true");
         assertEquals(Duration.ofSeconds(5), old.duration("watch-progress-notify-interval"));
@@ -126,12 +127,12 @@ class CommandLineTest {
     }
 
     @Test // OP-8
-    void flags_of_the_past_are_accepted() throws Exception {
+    void obsoleteFlags_areAccepted() throws Exception {
         parse("--snapshot", "--config=x", "--max-retry-attempts", "3", "-vv");
     }
 
     @Test // §2
-    void defaults_are_values() {
+    void everyDefault_isValidForItsType() {
         for (var flag : table.flags()) {
             if (!flag.defaultValue().isEmpty()) {
                 assertDoesNotThrow(() -> flag.type().check(flag.defaultValue()), flag.name());
@@ -140,7 +141,7 @@ class CommandLineTest {
     }
 
     @Test // OP-120: the flags of current and earlier kubeadm versions
-    void kubeadm_flags_are_known() throws Exception {
+    void kubeadmFlags_areAccepted() throws Exception {
         parse(
                 "--feature-gates=InitialCorruptCheck=true",
                 "--watch-progress-notify-interval=5s",

@@ -20,13 +20,13 @@ class ConfigFileTest {
         return ConfigFile.read(FlagTable.load(), Files.writeString(dir.resolve("etcd.yaml"), yaml));
     }
 
-    private String refusal(String yaml) {
+    private String errorOf(String yaml) {
         return String.valueOf(
                 assertThrows(ConfigException.class, () -> read(yaml)).getMessage());
     }
 
     @Test
-    void keys_are_flag_names_and_lists_are_lists() throws Exception {
+    void topLevelKeys_setFlagsOfTheSameName() throws Exception {
         var settings = read("""
                 name: n1
                 heartbeat-interval: 200
@@ -43,12 +43,12 @@ class ConfigFileTest {
     }
 
     @Test
-    void json_is_yaml() throws Exception {
+    void jsonFile_isAccepted() throws Exception {
         assertEquals("n1", read("{\"name\": \"n1\", \"max-wals\": 7}").text("name"));
     }
 
     @Test // OP-7.3
-    void maps_stand_for_groups_of_flags() throws Exception {
+    void nestedMaps_setPrefixedFlags() throws Exception {
         var settings = read("""
                 client-transport-security: {cert-file: c, client-cert-auth: true, allowed-hostname: [a, b]}
                 peer-transport-security: {cert-file: p, allowed-cn: [x], skip-client-san-verification: true}
@@ -66,7 +66,7 @@ class ConfigFileTest {
     }
 
     @Test // OP-7.4
-    void durations_are_nanoseconds_or_go_durations() throws Exception {
+    void durations_acceptNanosecondsOrGoSyntax() throws Exception {
         assertEquals(
                 Duration.ofSeconds(5),
                 read("grpc-keepalive-interval: 5000000000").duration("grpc-keepalive-interval"));
@@ -75,22 +75,22 @@ class ConfigFileTest {
     }
 
     @Test // OP-7.5
-    void retention_must_be_quoted() throws Exception {
+    void unquotedRetention_isRejected() throws Exception {
         assertEquals("1", read("auto-compaction-retention: \"1\"").text("auto-compaction-retention"));
         assertTrue(
-                refusal("auto-compaction-retention: 1").contains("auto-compaction-retention must be a quoted string"));
+                errorOf("auto-compaction-retention: 1").contains("auto-compaction-retention must be a quoted string"));
     }
 
     @Test // V6
-    void unknown_cluster_state() {
-        assertEquals("unexpected clusterState \"foo\"", refusal("initial-cluster-state: foo"));
+    void unknownClusterState_isRejected() {
+        assertEquals("unexpected clusterState \"foo\"", errorOf("initial-cluster-state: foo"));
     }
 
     @Test
-    void missing_file_and_no_map() {
+    void missingOrMalformedFile_isRejected() {
         var missing = assertThrows(ConfigException.class, () -> ConfigFile.read(FlagTable.load(), dir.resolve("none")));
         assertTrue(String.valueOf(missing.getMessage()).endsWith("no such file or directory"));
-        assertTrue(refusal("- a").contains("a map of settings is expected"));
-        assertTrue(refusal("name: [").startsWith("config file "));
+        assertTrue(errorOf("- a").contains("a map of settings is expected"));
+        assertTrue(errorOf("name: [").startsWith("config file "));
     }
 }

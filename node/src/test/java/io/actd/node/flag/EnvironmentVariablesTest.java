@@ -23,7 +23,7 @@ class EnvironmentVariablesTest {
     }
 
     @Test // OP-4
-    void every_flag_has_a_variable() throws Exception {
+    void variable_setsItsFlag() throws Exception {
         assertEquals("/x", apply(Map.of("ETCD_DATA_DIR", "/x")).text("data-dir"));
         assertEquals(
                 "http://127.0.0.1:1",
@@ -31,24 +31,24 @@ class EnvironmentVariablesTest {
     }
 
     @Test // OP-4
-    void empty_variable_is_not_set() throws Exception {
+    void emptyVariable_isIgnored() throws Exception {
         assertFalse(apply(Map.of("ETCD_NAME", "")).isSet("name"));
     }
 
     @Test // OP-4
-    void bad_value_names_the_variable() {
-        var refusal = assertThrows(ConfigException.class, () -> apply(Map.of("ETCD_HEARTBEAT_INTERVAL", "abc")));
-        assertEquals("invalid value \"abc\" for ETCD_HEARTBEAT_INTERVAL: parse error", refusal.getMessage());
+    void invalidValue_errorNamesTheVariable() {
+        var error = assertThrows(ConfigException.class, () -> apply(Map.of("ETCD_HEARTBEAT_INTERVAL", "abc")));
+        assertEquals("invalid value \"abc\" for ETCD_HEARTBEAT_INTERVAL: parse error", error.getMessage());
     }
 
     @Test // OP-5
-    void flag_and_variable_together_are_refused() {
-        var refusal = assertThrows(ShadowedVariableException.class, () -> apply(Map.of("ETCD_NAME", "a"), "--name=a"));
-        assertEquals("ETCD_NAME=a", refusal.variable());
+    void flagAndVariableBothSet_isRejected() {
+        var error = assertThrows(ShadowedVariableException.class, () -> apply(Map.of("ETCD_NAME", "a"), "--name=a"));
+        assertEquals("ETCD_NAME=a", error.variable());
     }
 
     @Test // OP-6
-    void unknown_variables_only_warn() throws Exception {
+    void unknownVariable_logsWarning() throws Exception {
         var logger = (Logger) LoggerFactory.getLogger(EnvironmentVariables.class);
         var events = new ListAppender<ILoggingEvent>();
         events.start();
@@ -70,7 +70,7 @@ class EnvironmentVariablesTest {
     }
 
     @Test // OP-9
-    void old_names_have_variables_too() throws Exception {
+    void deprecatedVariable_setsCurrentFlag() throws Exception {
         assertEquals(
                 "1m",
                 apply(Map.of("ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME", "1m")).text("corrupt-check-time"));

@@ -13,7 +13,7 @@ class FlagPageTest {
     private static final Path PAGE = Path.of("..", "docs/reference/flags.md");
 
     @Test
-    void page_isTheTable() throws Exception {
+    void referencePage_matchesFlagTable() throws Exception {
         var page = new StringBuilder("""
                 # Flags
 
@@ -32,15 +32,15 @@ class FlagPageTest {
             for (var flag : flags) {
                 var given = flag.defaultValue().isEmpty() ? "" : "`" + flag.defaultValue() + "`";
                 page.append("| `%s` | %s | %s | %s |\n"
-                        .formatted(flag.name(), given, standing(flag.standing()), flag.help()));
+                        .formatted(flag.name(), given, support(flag.support()), flag.help()));
             }
         });
         if (System.getProperty("actd.write") != null) Files.writeString(PAGE, page);
         assertEquals(page.toString(), Files.readString(PAGE));
     }
 
-    private static String standing(Flag.Standing standing) {
-        return switch (standing) {
+    private static String support(Flag.Support support) {
+        return switch (support) {
             case WORKS -> "works";
             case IGNORED -> "no effect";
             case REJECTED -> "**rejected**";

@@ -22,13 +22,13 @@ class GoDurationTest {
         "3ns,3",
         ".5h,1800000000000"
     })
-    void parse(String text, long nanos) throws Exception {
+    void validText_isParsed(String text, long nanos) throws Exception {
         assertEquals(Duration.ofNanos(nanos), GoDuration.parse(text));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "3", "s", "1x", "1h 2m", "--1s", "9999999h"})
-    void no_duration(String text) {
+    void invalidText_isRejected(String text) {
         assertThrows(BadValueException.class, () -> GoDuration.parse(text));
     }
 
@@ -43,7 +43,7 @@ class GoDurationTest {
         "5400000000000,1h30m0s",
         "-1500000000,-1.5s"
     })
-    void format(long nanos, String text) {
+    void duration_isFormattedAsInGo(long nanos, String text) {
         assertEquals(text, GoDuration.format(Duration.ofNanos(nanos)));
     }
 }

@@ -28,14 +28,14 @@ class AuditFileTest {
     @TempDir
     private Path dir;
 
-    private AuditFile open(String file, boolean waits) throws IOException {
+    private AuditFile open(String file, boolean blockWhenFull) throws IOException {
         var rotation = new LogSettings.Rotation(1, 0, 0, false, false);
         return new AuditFile(
-                new AuditSettings(Path.of(file), Set.of(AuditConfig.Kind.READ), List.of(), waits, rotation));
+                new AuditSettings(Path.of(file), Set.of(AuditConfig.Kind.READ), List.of(), blockWhenFull, rotation));
     }
 
     @Test
-    void every_line_is_written_whole_and_files_are_put_aside() throws Exception {
+    void rotation_keepsEveryLineIntact() throws Exception {
         try (var audit = open(dir.resolve("audit.json").toString(), false)) {
             for (int i = 0; i < 5000; i++) audit.write(LINE, LINE.length);
         }
@@ -57,7 +57,7 @@ class AuditFileTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void files_that_are_put_aside_within_a_millisecond_are_all_kept(boolean compressed) throws Exception {
+    void rotationsWithinOneMillisecond_keepAllBackups(boolean compressed) throws Exception {
         var afterEachLine = new LogSettings.Rotation(0, 0, 0, false, compressed);
         try (var file = new RotatingFile(dir.resolve("audit.json"), afterEachLine)) {
             for (int i = 0; i < 200; i++) file.write(LINE);
@@ -68,7 +68,7 @@ class AuditFileTest {
     }
 
     @Test
-    void a_file_that_was_moved_is_made_anew() throws Exception {
+    void movedFile_isRecreated() throws Exception {
         var file = dir.resolve("audit.json");
         var link = Files.createSymbolicLink(dir.resolve("link"), file);
         try (var audit = open(link.toString(), false)) {
@@ -82,7 +82,7 @@ class AuditFileTest {
     }
 
     @Test
-    void a_full_disk_costs_lines_and_they_are_counted() throws Exception {
+    void fullDisk_dropsAndCountsLines() throws Exception {
         try (var audit = open("/dev/full", false)) {
             for (int i = 0; i < 20_000; i++) audit.write(LINE, LINE.length);
             assertTrue(audit.dropped() > 0);
@@ -95,17 +95,17 @@ class AuditFileTest {
     }
 
     @Test
-    void or_it_holds_requests_until_there_is_room() throws Exception {
+    void slowDiskInWaitMode_appliesBackpressure() throws Exception {
         var pipe = dir.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
         try (var reader =
                         new RandomAccessFile(pipe.toFile(), "rw"); // unlike "r", does not block until there is a writer
                 var audit = open(pipe.toString(), true)) {
             while (audit.awaitCapacity().isDone()) audit.write(LINE, LINE.length);
-            var room = audit.awaitCapacity();
-            assertFalse(room.isDone());
+            var capacity = audit.awaitCapacity();
+            assertFalse(capacity.isDone());
             Thread.ofPlatform().daemon().start(() -> drain(reader));
-            room.get(30, TimeUnit.SECONDS);
+            capacity.get(30, TimeUnit.SECONDS);
             assertEquals(0, audit.dropped());
         }
     }

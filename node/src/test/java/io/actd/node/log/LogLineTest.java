@@ -27,7 +27,7 @@ class LogLineTest {
     @TempDir
     Path dir;
 
-    private Path to(String level, boolean console) throws IOException {
+    private Path logToFile(String level, boolean console) throws IOException {
         var file = dir.resolve("actd.log");
         Logging.configure(new LogSettings(level, console, List.of(file.toString()), Optional.empty()));
         return file;
@@ -39,8 +39,8 @@ class LogLineTest {
     }
 
     @Test // OP-83
-    void every_line_has_level_ts_caller_msg_in_this_order() throws IOException {
-        var file = to("info", false);
+    void jsonLine_startsWithLevelTsCallerMsg() throws IOException {
+        var file = logToFile("info", false);
         log.info("plain \"text\"\n");
         var line = Files.readString(file);
         assertTrue(
@@ -51,8 +51,8 @@ class LogLineTest {
     }
 
     @Test // OP-85
-    void fields_follow_in_order() throws IOException {
-        var file = to("info", false);
+    void fields_followInOrder() throws IOException {
+        var file = logToFile("info", false);
         log.atWarn()
                 .addKeyValue("took", Duration.ofNanos(1_135_796))
                 .addKeyValue("urls", List.of("a", "b"))
@@ -67,8 +67,8 @@ class LogLineTest {
     }
 
     @Test // OP-83
-    void errors_have_error_and_stacktrace_and_fatal_is_a_level() throws IOException {
-        var file = to("info", false);
+    void fatalLine_hasErrorAndStacktrace() throws IOException {
+        var file = logToFile("info", false);
         log.atError()
                 .addMarker(LogLevels.FATAL)
                 .setCause(new IllegalStateException("bad"))
@@ -80,7 +80,7 @@ class LogLineTest {
     }
 
     @Test
-    void rotationConfig_hasDefaults_andRejectsWrongTypes() throws Exception {
+    void rotationConfig_hasDefaultsAndRejectsWrongTypes() throws Exception {
         assertEquals(
                 new LogSettings.Rotation(100, 0, 3, false, true),
                 LogSettings.rotation("{\"maxbackups\": 3, \"compress\": true, \"filename\": \"x\"}"));
@@ -90,8 +90,8 @@ class LogLineTest {
     }
 
     @Test // OP-84
-    void console_is_tab_separated() throws IOException {
-        var file = to("info", true);
+    void consoleFormat_isTabSeparated() throws IOException {
+        var file = logToFile("info", true);
         log.atInfo().addKeyValue("a", 1).log("m");
         var cells = Files.readString(file).strip().split("\t");
         assertEquals("info", cells[1]);
@@ -101,8 +101,8 @@ class LogLineTest {
     }
 
     @Test
-    void threshold_holds() throws IOException {
-        var file = to("fatal", false);
+    void logLevel_filtersLines() throws IOException {
+        var file = logToFile("fatal", false);
         log.error("not fatal");
         assertEquals("", Files.readString(file));
         Logging.configure(new LogSettings("debug", false, List.of(file.toString()), Optional.empty()));
@@ -111,8 +111,8 @@ class LogLineTest {
     }
 
     @Test
-    void pekko_isHeardOnlyWhenSomethingIsWrong_itsStreamsOnlyIfTheyFail() throws IOException {
-        var file = to("info", false);
+    void pekkoLoggers_haveHigherThresholds() throws IOException {
+        var file = logToFile("info", false);
         var pekko = LoggerFactory.getLogger("org.apache.pekko.remote.artery.Association");
         var streams = LoggerFactory.getLogger("org.apache.pekko.stream.Materializer");
         pekko.info("pekko info");
@@ -125,8 +125,8 @@ class LogLineTest {
     }
 
     @Test // OP-86
-    void a_flood_of_one_text_is_sampled() throws IOException {
-        var file = to("info", false);
+    void repeatedMessage_isSampled() throws IOException {
+        var file = logToFile("info", false);
         for (var i = 0; i < 1000; i++) log.info("flood");
         var lines = Files.readAllLines(file).size();
         // The counter is reset if a new second begins during the loop.
@@ -134,7 +134,7 @@ class LogLineTest {
     }
 
     @Test // OP-87
-    void file_is_rotated_by_size_and_old_ones_go() throws IOException {
+    void fullFile_isRotatedAndOldBackupsDeleted() throws IOException {
         var file = dir.resolve("actd.log");
         var rotation = new LogSettings.Rotation(1, 0, 2, false, true);
         try (var out = new RotatingFile(file, rotation)) {
@@ -163,7 +163,7 @@ class LogLineTest {
     }
 
     @Test // OP-88
-    void dev_null_discards_everything() throws IOException {
+    void devNullOutput_discardsEverything() throws IOException {
         var file = dir.resolve("actd.log");
         Logging.configure(new LogSettings("info", false, List.of(file.toString(), "/dev/null"), Optional.empty()));
         log.info("unseen");

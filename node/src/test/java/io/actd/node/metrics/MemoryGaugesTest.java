@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class MemoryGaugesTest {
     @Test
-    void everyHolder_isShown_withItsLimit() {
+    void memoryBudgets_exportUsageAndLimit() {
         var registry = new MetricRegistry();
         var gauges = new MemoryGauges(registry);
         var memory = MemoryBudgets.ofHeap(1_000_000_000);

@@ -45,7 +45,7 @@ class MetricRegistryTest {
     }
 
     @Test
-    void integers_haveNoFraction_butLabelsStayAsTheyAre() {
+    void integerSamples_loseFractionButLabelsDoNot() {
         registry.histograms("h", "h", HistogramBuckets.doubling(0.5, 2), "version")
                 .with("3.0")
                 .observe(10);

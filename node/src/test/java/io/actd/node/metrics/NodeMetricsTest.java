@@ -31,7 +31,7 @@ class NodeMetricsTest {
     }
 
     @Test // §8: the unlabelled metrics that alerts and dashboards use
-    void alerts_find_their_metrics_before_anything_happened() throws Exception {
+    void newNode_exportsAlertMetrics() throws Exception {
         var text = text(metrics());
         for (var name : List.of(
                 "etcd_server_has_leader",
@@ -62,7 +62,7 @@ class NodeMetricsTest {
     }
 
     @Test // OP-80
-    void every_code_of_a_method_exists_with_zero() throws Exception {
+    void registeredMethod_exportsEveryStatusCode() throws Exception {
         var metrics = metrics();
         metrics.api().rpc("etcdserverpb.Watch", "Watch", RpcType.BIDI_STREAM);
         var handled = text(metrics)
@@ -74,7 +74,7 @@ class NodeMetricsTest {
     }
 
     @Test // OP-82
-    void an_ended_call_counts_once() throws Exception {
+    void completedCall_isCountedOnce() throws Exception {
         var metrics = metrics("--metrics=extensive");
         var rpc = metrics.api().rpc("etcdserverpb.KV", "Put", RpcType.UNARY);
         rpc.recordHandled(1, rpc.recordStarted());
@@ -87,7 +87,7 @@ class NodeMetricsTest {
     }
 
     @Test // §8.3
-    void storesOnTheirWay_areCountedByPeer() throws Exception {
+    void snapshotTransfers_areCountedByPeer() throws Exception {
         var metrics = metrics();
         var snapshots = metrics.member().snapshots();
         snapshots.onSendStarted(0xb);
@@ -160,7 +160,7 @@ class NodeMetricsTest {
     }
 
     @Test // OP-91, OP-95, OP-105
-    void whatTakesTooLong_isWrittenToTheLog() throws Exception {
+    void slowOperations_areLogged() throws Exception {
         var metrics = metrics("--warning-apply-duration=10ms", "--warning-unary-request-duration=1h");
         var put = metrics.api().rpc("etcdserverpb.KV", "Put", RpcType.UNARY);
         var watch = metrics.api().rpc("etcdserverpb.Watch", "Watch", RpcType.BIDI_STREAM);
@@ -187,7 +187,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void peerThatIsGone_isNeitherReachableNorUnreachable() throws Exception {
+    void removedPeer_losesReachabilitySeries() throws Exception {
         var metrics = metrics();
         metrics.peers().reachable(10, true);
         metrics.peers().reachable(11, false);
@@ -216,7 +216,7 @@ class NodeMetricsTest {
     }
 
     @Test // §8.1
-    void promotions_areCountedByTheReasonOfTheirRefusal() throws Exception {
+    void failedPromotions_areCountedByReason() throws Exception {
         var metrics = metrics();
         metrics.member().learnerPromoted();
         metrics.member().learnerNotPromoted("not yet");
@@ -226,7 +226,7 @@ class NodeMetricsTest {
     }
 
     @Test // §8.5
-    void the_process_shows_itself() throws Exception {
+    void processMetrics_areExported() throws Exception {
         var text = text(metrics());
         assertTrue(text.lines().anyMatch(l -> l.matches("process_resident_memory_bytes [1-9].*")), text);
         assertTrue(text.lines().anyMatch(l -> l.matches("process_open_fds [1-9].*")));

@@ -78,17 +78,17 @@ class BootstrapOrJoinTest {
     }
 
     /** Joins as the second of two members; the peer sends the given response. */
-    private long join(Function<List<Member>, Described> answer) throws Exception {
+    private long join(Function<List<Member>, Described> response) throws Exception {
         var other = running;
-        new Peer(running).respond(answer.apply(List.of(member(1, other), member(2, OWN))));
-        return arrival("a=" + other).settle().identity().self().getID();
+        new Peer(running).respond(response.apply(List.of(member(1, other), member(2, OWN))));
+        return joiner("a=" + other).resolve().identity().self().getID();
     }
 
-    private BootstrapOrJoin arrival(String others) throws Exception {
-        return arrival(others, "existing");
+    private BootstrapOrJoin joiner(String others) throws Exception {
+        return joiner(others, "existing");
     }
 
-    private BootstrapOrJoin arrival(String others, String state) throws Exception {
+    private BootstrapOrJoin joiner(String others, String state) throws Exception {
         var flags = List.of(
                 "--name=b",
                 "--initial-cluster=" + others + ",b=" + OWN,
@@ -104,12 +104,12 @@ class BootstrapOrJoinTest {
         private volatile CompletableFuture<DescribeResponse> response = new CompletableFuture<>();
 
         private final Semaphore requests = new Semaphore(0);
-        private volatile boolean askedForPlace;
+        private volatile boolean replacementRequested;
 
         Peer(String url) throws IOException {
-            var directory = Behaviors.<DescribeRequest>receiveMessage(question -> {
-                response.thenAccept(question.replyTo()::tell);
-                askedForPlace |= question.replacement() != 0;
+            var directory = Behaviors.<DescribeRequest>receiveMessage(request -> {
+                response.thenAccept(request.replyTo()::tell);
+                replacementRequested |= request.replacement() != 0;
                 requests.release();
                 return Behaviors.same();
             });
@@ -132,55 +132,59 @@ class BootstrapOrJoinTest {
     }
 
     /** The response of a leaderless member of the cluster a, b, c. */
-    private Described described(long history, Map<Long, Long> disks) {
+    private Described described(long incarnation, Map<Long, Long> disks) {
         var members = List.of(member(1, running), member(2, OWN), member(3, third));
         return new Described(
-                new ClusterDescription(7, "", members, Incarnation.forced(history, 0), disks), false, false, false, 0);
+                new ClusterDescription(7, "", members, Incarnation.forced(incarnation, 0), disks),
+                false,
+                false,
+                false,
+                0);
     }
 
-    private static FutureTask<BootstrapOrJoin.Arrived> settle(BootstrapOrJoin arrival) {
-        var settled = new FutureTask<>(arrival::settle);
-        Thread.startVirtualThread(settled);
-        return settled;
+    private static FutureTask<BootstrapOrJoin.Result> resolveAsync(BootstrapOrJoin joiner) {
+        var result = new FutureTask<>(joiner::resolve);
+        Thread.startVirtualThread(result);
+        return result;
     }
 
     @Test
-    void restoreHasChangedTheClusterId_theOldClusterStillCounts() throws Exception {
+    void restoreChangedClusterId_oldClusterPreventsJoin() throws Exception {
         var restored = new Peer(running);
         var old = new Peer(third);
-        var arrival = arrival("a=" + running + ",c=" + third, "new");
-        long idOfTheFlags = ((JoinMessage.Bootstrapping) arrival.answer()).clusterId();
+        var joiner = joiner("a=" + running + ",c=" + third, "new");
+        long idOfTheFlags = ((JoinMessage.Bootstrapping) joiner.response()).clusterId();
         var members = described(0xaa, Map.of()).cluster().members();
         var backup = new ClusterDescription(idOfTheFlags, "", members, Incarnation.forced(0xaa, 0), Map.of());
         restored.respond(new Described(backup, false, false, false, 0));
         old.respond(described(0xbb, Map.of()));
-        var settled = settle(arrival);
+        var result = resolveAsync(joiner);
         old.awaitMoreRequests();
         restored.awaitMoreRequests();
-        assertFalse(settled.isDone());
-        settled.cancel(true);
+        assertFalse(result.isDone());
+        result.cancel(true);
     }
 
     @Test
-    void peersWithDifferentHistories_noneIsJoined_alsoIfOneIsSlow() throws Exception {
+    void slowPeerHasOtherIncarnation_joinWaitsUntilItIsWiped() throws Exception {
         var restored = new Peer(running);
         var slow = new Peer(third);
         restored.respond(described(0xaa, Map.of()));
-        var arrival = arrival("a=" + running + ",c=" + third);
-        var settled = settle(arrival);
+        var joiner = joiner("a=" + running + ",c=" + third);
+        var result = resolveAsync(joiner);
         restored.awaitMoreRequests();
 
         slow.respond(new Starting(7, Incarnation.forced(0xbb, 0)));
         kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
-            assertTrue(arrival.obstacle().contains("history aa at " + running + "; history bb at " + third));
+            assertTrue(joiner.waitReason().contains("history aa at " + running + "; history bb at " + third));
             return null;
         });
         slow.respond(described(0xbb, Map.of(2L, 9L)));
         slow.awaitMoreRequests();
-        assertFalse(settled.isDone() || slow.askedForPlace);
+        assertFalse(result.isDone() || slow.replacementRequested);
 
         slow.respond(NotReady.INSTANCE); // its disk was wiped
-        assertEquals(0xaa, settled.get(60, TimeUnit.SECONDS).history().id());
+        assertEquals(0xaa, result.get(60, TimeUnit.SECONDS).incarnation().id());
     }
 
     /** The running cluster began with a restore, and the same backup was restored onto one of its members again. */
@@ -190,10 +194,10 @@ class BootstrapOrJoinTest {
         var intact = new Peer(third);
         restored.respond(described(0xaa, Map.of()));
         intact.respond(described(0xaa, Map.of(2L, 9L)));
-        var settled = settle(arrival("a=" + running + ",c=" + third));
+        var result = resolveAsync(joiner("a=" + running + ",c=" + third));
         intact.awaitMoreRequests();
         restored.awaitMoreRequests();
-        assertTrue(settled.cancel(true), "it has joined");
+        assertTrue(result.cancel(true), "it has joined");
     }
 
     private static Member member(long id, String peerUrl) {
@@ -202,18 +206,18 @@ class BootstrapOrJoinTest {
 
     @Test
     void clusterOfALaterVersion_isNotJoined() { // spec OP-35
-        var refusal = assertThrows(StartupException.class, () -> join("3.99.0"));
-        assertEquals("incompatible with current running cluster", refusal.getMessage());
+        var error = assertThrows(StartupException.class, () -> join("3.99.0"));
+        assertEquals("incompatible with current running cluster", error.getMessage());
     }
 
     @Test
-    void peerHasTwoUrlsAndTheFirstFails_itIsAskedAtTheOther() throws Exception {
+    void firstPeerUrlFails_secondIsQueried() throws Exception {
         var dead = "http://127.0.0.1:10";
         var members = List.of(member(1, dead).toBuilder().addPeerURLs(running).build(), member(2, OWN));
         new Peer(running).respond(new Described(new ClusterDescription(7, "", members), false, false, true, 0));
         assertEquals(
                 7,
-                settle(arrival("a=" + dead + ",a=" + running))
+                resolveAsync(joiner("a=" + dead + ",a=" + running))
                         .get(60, TimeUnit.SECONDS)
                         .identity()
                         .clusterId());
@@ -228,12 +232,12 @@ class BootstrapOrJoinTest {
      * The disk was rolled back to before it joined. Its member ID stays removed, so only another disk can replace it.
      */
     @Test
-    void diskOfARemovedMember_doesNotWaitForAPlace() {
+    void diskOfRemovedMember_failsWithLogRollback() {
         var disks = Map.of(2L, 9L);
-        var refusal = assertThrows(
+        var error = assertThrows(
                 StartupException.class,
                 () -> join(members -> new Described(
                         new ClusterDescription(7, "3.6.0", members, Incarnation.UNKNOWN, disks), true, true, true, 0)));
-        assertTrue(refusal.isForMemoryLost());
+        assertTrue(error.isLogRollback());
     }
 }

@@ -31,7 +31,7 @@ class ClientWriteDetectorTest {
                 new Entry(1, 1, Entry.Type.CONF_CHANGE, EMPTY),
                 new Entry(2, 2, Entry.Type.NORMAL, EMPTY),
                 new Entry(2, 3, type, payload));
-        return ClientWriteDetector.mayBeIn(
+        return ClientWriteDetector.mayHaveWrites(
                 new WalRecovery(new WalMetadata(1, 7), HardState.ZERO, SnapshotMetadata.NONE, entries));
     }
 
@@ -44,7 +44,7 @@ class ClientWriteDetectorTest {
     }
 
     @Test
-    void entriesOfTheMemberItself_areNoWrites() {
+    void internalEntries_areNotWrites() {
         assertFalse(isWrite(request().setClusterMemberAttrSet(ClusterMemberAttrSetRequest.getDefaultInstance())));
         assertFalse(isWrite(request().setClusterVersionSet(ClusterVersionSetRequest.getDefaultInstance())));
         assertFalse(isWrite(request().setAlarm(AlarmRequest.getDefaultInstance())));
@@ -60,8 +60,8 @@ class ClientWriteDetectorTest {
 
     @Test
     void compactedLog_mayHaveHadWrites() {
-        var mark = new SnapshotMetadata(9, 2, Membership.EMPTY);
-        assertTrue(
-                ClientWriteDetector.mayBeIn(new WalRecovery(new WalMetadata(1, 7), HardState.ZERO, mark, List.of())));
+        var snapshot = new SnapshotMetadata(9, 2, Membership.EMPTY);
+        assertTrue(ClientWriteDetector.mayHaveWrites(
+                new WalRecovery(new WalMetadata(1, 7), HardState.ZERO, snapshot, List.of())));
     }
 }

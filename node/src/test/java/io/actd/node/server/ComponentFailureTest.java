@@ -19,8 +19,8 @@ class ComponentFailureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lessor", "space-watch", "cluster-view"})
-    void error_endsTheProcess_andStandardErrorSaysWhy(String actor) throws Exception {
-        var said = dir.resolve("stderr");
+    void fatalActorError_exitsAndPrintsReason(String actor) throws Exception {
+        var stderr = dir.resolve("stderr");
         var peerUrl = "http://127.0.0.1:" + Ports.free();
         var clientUrl = "http://127.0.0.1:" + Ports.free();
         var builder = new ProcessBuilder(
@@ -38,14 +38,14 @@ class ComponentFailureTest {
                         "--initial-cluster=default=" + peerUrl,
                         "--listen-client-urls=" + clientUrl,
                         "--advertise-client-urls=" + clientUrl)
-                .redirectError(said.toFile())
+                .redirectError(stderr.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().put("ACTD_FAILPOINTS", "actor-" + actor + "=break(2)");
         var process = builder.start();
         try {
             assertTrue(process.waitFor(5, TimeUnit.MINUTES), "the process is still running");
             assertEquals(1, process.exitValue());
-            var text = Files.readString(said);
+            var text = Files.readString(stderr);
             assertTrue(text.contains("actd: " + actor + " ended: failpoint actor-" + actor + " reached\n"), text);
         } finally {
             process.destroyForcibly();

@@ -39,7 +39,7 @@ class ReadinessTest {
             }
 
             @Override
-            public void ended(NodeExit exit, String reason) {}
+            public void onExit(NodeExit exit, String reason) {}
         });
         try {
             assertEquals(liveness(), beforeServing);

@@ -56,8 +56,8 @@ class StartupFailureTest {
         }
     }
 
-    private void start(HostProcess program) throws StartupException {
-        Node.start(NodeConfig.parse(flags), new Failpoints(), program).stop();
+    private void start(HostProcess host) throws StartupException {
+        Node.start(NodeConfig.parse(flags), new Failpoints(), host).stop();
     }
 
     /** Pekko loads the first class when the system has only a scheduler, and the second when it has actors. */
@@ -76,12 +76,12 @@ class StartupFailureTest {
                 NoClassDefFoundError.class,
                 () -> start(new HostProcess() {
                     @Override
-                    public Optional<ClassLoader> classes() {
+                    public Optional<ClassLoader> classLoader() {
                         return Optional.of(broken);
                     }
 
                     @Override
-                    public void ended(NodeExit exit, String reason) {}
+                    public void onExit(NodeExit exit, String reason) {}
                 }));
     }
 
@@ -98,7 +98,7 @@ class StartupFailureTest {
                     }
 
                     @Override
-                    public void ended(NodeExit exit, String reason) {}
+                    public void onExit(NodeExit exit, String reason) {}
                 }));
         Actd.start(flags).close();
     }
@@ -123,7 +123,7 @@ class StartupFailureTest {
     }
 
     @Test
-    void logIsDamaged_isReported() throws Exception {
+    void corruptWal_failsStartup() throws Exception {
         Actd.start(flags).close();
         try (var segments = Files.newDirectoryStream(dir.resolve("member/wal"), "*.wal")) {
             for (var segment : segments) Files.writeString(segment, "not a log");
@@ -132,7 +132,7 @@ class StartupFailureTest {
     }
 
     @Test
-    void dataDirectoryIsInUseInThisProcess_isRefusedBeforeItsFilesAreOpened() throws Exception {
+    void dataDirInUseInThisProcess_isRejected() throws Exception {
         try (var first = Actd.start(flags)) {
             useFreePeerPort();
             var failure = assertThrows(StartupException.class, () -> Actd.start(flags));

@@ -66,7 +66,7 @@ class PeerTlsTest {
     private void assertAccepted(boolean accepted, String listenUrl, String url, String version) throws Exception {
         try (var server = network("server", version);
                 var client = network("client", version)) {
-            server.listen(List.of(listenUrl), KIT.system(), question -> CompletableFuture.completedFuture(ANSWER));
+            server.listen(List.of(listenUrl), KIT.system(), request -> CompletableFuture.completedFuture(ANSWER));
             Supplier<ClusterAnswer> ask = () -> client.ask(url, ClusterQuestion.getDefaultInstance(), TIMEOUT, () -> {})
                     .join();
             // The first handshake of a JVM may time out on a busy host.
@@ -86,9 +86,9 @@ class PeerTlsTest {
     })
     void clientCertificate_mustNameTheSourceAddressOrAMemberOrNoHost(String host, boolean accepted, String version)
             throws Exception { // spec OP-113
-        var authority = new TestCa(dir, "ca.crt");
-        authority.issue("server", "server", "127.0.0.1");
-        authority.issue("client", "client", host.isEmpty() ? new String[0] : new String[] {host});
+        var ca = new TestCa(dir, "ca.crt");
+        ca.issue("server", "server", "127.0.0.1");
+        ca.issue("client", "client", host.isEmpty() ? new String[0] : new String[] {host});
         var url = "https://127.0.0.1:" + Ports.free();
         assertAccepted(accepted, url, url, version);
     }
@@ -106,9 +106,9 @@ class PeerTlsTest {
     @ParameterizedTest
     @CsvSource({"etcd_1, etcd_1, true", "etcd_1, etcd_2, false", "m1.test., m1.test, true", "m1.test, m2.test, false"})
     void serverCertificate_mustNameTheHostOfTheUrl(String host, String certified, boolean accepted) throws Exception {
-        var authority = new TestCa(dir, "ca.crt");
-        authority.issue("server", "server", certified);
-        authority.issue("client", "client");
+        var ca = new TestCa(dir, "ca.crt");
+        ca.issue("server", "server", certified);
+        ca.issue("client", "client");
         var url = "unixs://" + dir.resolve(host + ":1");
         assertAccepted(accepted, url, url, "TLS1.3");
     }

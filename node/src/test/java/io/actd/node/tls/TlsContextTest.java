@@ -35,13 +35,13 @@ class TlsContextTest {
     @TempDir
     Path directory;
 
-    private TestCa authority;
+    private TestCa ca;
 
     @BeforeEach
     void certificates() {
-        authority = new TestCa(directory, "ca.crt");
-        authority.issue("server", "server", "127.0.0.1", "*.example.com");
-        authority.issue("client", "alice", "alice.example.com");
+        ca = new TestCa(directory, "ca.crt");
+        ca.issue("server", "server", "127.0.0.1", "*.example.com");
+        ca.issue("client", "alice", "alice.example.com");
     }
 
     private Optional<TlsSettings.KeyFiles> files(String name) {
@@ -62,7 +62,7 @@ class TlsContextTest {
                 ANY);
     }
 
-    private TlsSettings only(List<String> commonNames, List<String> hostnames) {
+    private TlsSettings allowingOnly(List<String> commonNames, List<String> hostnames) {
         var all = settings("server");
         return new TlsSettings(
                 all.certificate(),
@@ -76,53 +76,55 @@ class TlsContextTest {
                 ANY);
     }
 
-    private static X509Certificate greet(SSLEngine client, SSLEngine server) throws Exception {
+    private static X509Certificate handshake(SSLEngine client, SSLEngine server) throws Exception {
         Handshake.between(client, server);
         return (X509Certificate) client.getSession().getPeerCertificates()[0];
     }
 
     @Test
-    void bothSides_proveWhoTheyAre() throws Exception {
+    void mutualTls_authenticatesBothSides() throws Exception {
         var server = TlsContext.open(settings("server")).server();
         var client = TlsContext.open(settings("client")).client("node7.example.com", 1);
         assertEquals(
-                "CN=server", greet(client, server).getSubjectX500Principal().getName());
-        var shown = (X509Certificate) server.getSession().getPeerCertificates()[0];
-        assertEquals("alice", CommonName.of(shown));
+                "CN=server", handshake(client, server).getSubjectX500Principal().getName());
+        var presented = (X509Certificate) server.getSession().getPeerCertificates()[0];
+        assertEquals("alice", CommonName.of(presented));
         assertEquals("TLSv1.3", client.getSession().getProtocol());
     }
 
     @Test
-    void certificateOfAnotherHost_orOfAnotherAuthority_isRefused() throws Exception {
+    void wrongHostOrUntrustedCa_isRejected() throws Exception {
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();
         ((Logger) LoggerFactory.getLogger(CertificateVerifier.class)).addAppender(lines);
         var server = TlsContext.open(settings("server"));
         var client = TlsContext.open(settings("client"));
-        assertThrows(SSLException.class, () -> greet(client.client("example.org", 1), server.server()));
+        assertThrows(SSLException.class, () -> handshake(client.client("example.org", 1), server.server()));
         new TestCa(directory, "other-ca.crt").issue("stranger", "alice", "127.0.0.1");
-        var stranger = TlsContext.open(settings("stranger"));
-        assertThrows(SSLException.class, () -> greet(stranger.client("127.0.0.1", 1), server.server()));
+        var untrusted = TlsContext.open(settings("stranger"));
+        assertThrows(SSLException.class, () -> handshake(untrusted.client("127.0.0.1", 1), server.server()));
         assertTrue(lines.list.getFirst().getMessage().startsWith("rejected connection"), lines.list.toString());
     }
 
     @Test
-    void allowedNames_letOthersOut() throws Exception {
+    void allowedNames_rejectOtherCertificates() throws Exception {
         var client = TlsContext.open(settings("client"));
-        for (var allowed :
-                List.of(only(List.of("alice"), List.of()), only(List.of(), List.of("x", "alice.example.com")))) {
-            greet(client.client("127.0.0.1", 1), TlsContext.open(allowed).server());
+        for (var allowed : List.of(
+                allowingOnly(List.of("alice"), List.of()),
+                allowingOnly(List.of(), List.of("x", "alice.example.com")))) {
+            handshake(client.client("127.0.0.1", 1), TlsContext.open(allowed).server());
         }
-        for (var others : List.of(only(List.of("bob"), List.of()), only(List.of(), List.of("bob.example.com")))) {
+        for (var others :
+                List.of(allowingOnly(List.of("bob"), List.of()), allowingOnly(List.of(), List.of("bob.example.com")))) {
             var server = TlsContext.open(others).server();
-            assertThrows(SSLException.class, () -> greet(client.client("127.0.0.1", 1), server));
+            assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server));
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ca.crt", "server.crt"})
-    void certificateRevokedMeanwhile_isRefusedFromTheNextConnectionOn(String damaged) throws Exception {
-        authority.revoke("crl.der", 99);
+    void certificateRevoked_nextConnectionIsRejected(String corruptFile) throws Exception {
+        ca.revoke("crl.der", 99);
         var all = settings("server");
         var server = TlsContext.open(new TlsSettings(
                 all.certificate(),
@@ -135,28 +137,28 @@ class TlsContextTest {
                 false,
                 ANY));
         var client = TlsContext.open(settings("client"));
-        greet(client.client("127.0.0.1", 1), server.server());
+        handshake(client.client("127.0.0.1", 1), server.server());
         Files.delete(directory.resolve("crl.der"));
-        Files.writeString(directory.resolve(damaged), "damaged");
-        authority.revoke("crl.der", 3); // the client's serial number; the CA has 1, the server 2
-        assertThrows(SSLException.class, () -> greet(client.client("127.0.0.1", 1), server.server()));
+        Files.writeString(directory.resolve(corruptFile), "damaged");
+        ca.revoke("crl.der", 3); // the client's serial number; the CA has 1, the server 2
+        assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server.server()));
     }
 
     @Test
-    void renewedCertificate_countsForTheNextConnection_andAUselessOneNever() throws Exception {
+    void renewedCertificate_isUsedOnceItsKeyMatches() throws Exception {
         var server = TlsContext.open(settings("server"));
         var client = TlsContext.open(settings("client"));
-        authority.issue("renewed", "renewed", "127.0.0.1");
+        ca.issue("renewed", "renewed", "127.0.0.1");
         replace("renewed.crt", "server.crt"); // the key comes later
         assertEquals(
                 "CN=server",
-                greet(client.client("127.0.0.1", 1), server.server())
+                handshake(client.client("127.0.0.1", 1), server.server())
                         .getSubjectX500Principal()
                         .getName());
         replace("renewed.key", "server.key");
         assertEquals(
                 "CN=renewed",
-                greet(client.client("127.0.0.1", 1), server.server())
+                handshake(client.client("127.0.0.1", 1), server.server())
                         .getSubjectX500Principal()
                         .getName());
     }
@@ -169,9 +171,10 @@ class TlsContextTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,384,true", "EC,384,false", "Ed25519,0,true"})
     void keysOfAllKinds_areRead(String algorithm, int bits, boolean pkcs8) throws Exception {
-        authority.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
+        ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
         var client = TlsContext.open(settings("client"));
-        greet(client.client("127.0.0.1", 1), TlsContext.open(settings("kind")).server());
+        handshake(
+                client.client("127.0.0.1", 1), TlsContext.open(settings("kind")).server());
     }
 
     private static SSLEngine clientPort(TlsContext context) {
@@ -181,13 +184,13 @@ class TlsContextTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "EC,384,true", "EC,521,false", "Ed25519,0,false"})
     void clientPort_usesOpenSslForTheKeysThatItSupports(String algorithm, int bits, boolean openSsl) throws Exception {
-        authority.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
+        ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
         var client = TlsContext.open(settings("client"));
         var server = TlsContext.open(settings("kind"));
         assertEquals(openSsl, server.clientPort() instanceof OpenSslContext);
         for (int i = 0; i < 2; i++) { // the second one may resume the session
             var engine = clientPort(server);
-            greet(client.client("127.0.0.1", 1), engine);
+            handshake(client.client("127.0.0.1", 1), engine);
             assertEquals(
                     "alice", CommonName.of((X509Certificate) engine.getSession().getPeerCertificates()[0]));
         }
@@ -196,13 +199,14 @@ class TlsContextTest {
     @Test
     void clientPort_rejectsCertificatesThatAreNotAllowed() throws Exception {
         var client = TlsContext.open(settings("client"));
-        greet(client.client("127.0.0.1", 1), clientPort(TlsContext.open(only(List.of("alice"), List.of()))));
-        var server = clientPort(TlsContext.open(only(List.of("bob"), List.of())));
-        assertThrows(SSLException.class, () -> greet(client.client("127.0.0.1", 1), server));
+        handshake(
+                client.client("127.0.0.1", 1), clientPort(TlsContext.open(allowingOnly(List.of("alice"), List.of()))));
+        var server = clientPort(TlsContext.open(allowingOnly(List.of("bob"), List.of())));
+        assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server));
     }
 
     @Test
-    void versionsAndSuites_areThoseAskedFor() throws Exception { // spec LM-3
+    void configuredVersionAndSuite_areNegotiated() throws Exception { // spec LM-3
         var all = settings("server");
         var suite = CipherSuites.find("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305").orElseThrow();
         var protocol = new TlsSettings.Protocol(List.of("TLSv1.2"), List.of(suite));
@@ -217,7 +221,7 @@ class TlsContextTest {
                 false,
                 protocol));
         var client = TlsContext.open(settings("client")).client("127.0.0.1", 1);
-        greet(client, clientPort(server));
+        handshake(client, clientPort(server));
         assertEquals("TLSv1.2", client.getSession().getProtocol());
         assertEquals(
                 "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
@@ -225,10 +229,10 @@ class TlsContextTest {
     }
 
     @Test
-    void selfSignedCertificate_isMadeOnceAndServes() throws Exception {
-        var made = SelfSignedCertificate.in(directory.resolve("fixtures"), List.of("127.0.0.1"), 1);
+    void selfSignedCertificate_isReusedAndAccepted() throws Exception {
+        var made = SelfSignedCertificate.loadOrCreate(directory.resolve("fixtures"), List.of("127.0.0.1"), 1);
         var before = Files.readString(made.certificate());
-        assertEquals(made, SelfSignedCertificate.in(directory.resolve("fixtures"), List.of("127.0.0.1"), 1));
+        assertEquals(made, SelfSignedCertificate.loadOrCreate(directory.resolve("fixtures"), List.of("127.0.0.1"), 1));
         assertEquals(before, Files.readString(made.certificate()));
         var settings = new TlsSettings(
                 Optional.of(made),
@@ -241,7 +245,7 @@ class TlsContextTest {
                 true,
                 ANY);
         var context = TlsContext.open(settings);
-        greet(context.client("anywhere", 1), context.server());
+        handshake(context.client("anywhere", 1), context.server());
         // BoringSSL clients do not support P-521, which etcd uses.
         var key = (ECPublicKey)
                 PemFiles.certificates(made.certificate()).getFirst().getPublicKey();
@@ -249,19 +253,19 @@ class TlsContextTest {
     }
 
     @Test
-    void uselessFiles_areNamedWithTheReason() throws Exception {
-        authority.issue("expired", "x", Duration.ofMinutes(-1), TestCa.keys("EC", 256), true);
+    void invalidFiles_errorNamesFileAndReason() throws Exception {
+        ca.issue("expired", "x", Duration.ofMinutes(-1), TestCa.keys("EC", 256), true);
         Files.writeString(directory.resolve("empty.crt"), "");
         Files.copy(directory.resolve("client.crt"), directory.resolve("mixed.crt"));
         Files.copy(directory.resolve("server.key"), directory.resolve("mixed.key"));
-        refused("missing", "missing.crt: no such file or directory");
-        refused("expired", "expired.crt: the certificate has expired at ");
-        refused("empty", "empty.crt: holds no certificate in PEM format");
-        refused("mixed", "mixed.key: the private key does not belong to the certificate in ");
+        assertOpenFails("missing", "missing.crt: no such file or directory");
+        assertOpenFails("expired", "expired.crt: the certificate has expired at ");
+        assertOpenFails("empty", "empty.crt: holds no certificate in PEM format");
+        assertOpenFails("mixed", "mixed.key: the private key does not belong to the certificate in ");
     }
 
-    private void refused(String name, String reason) {
-        var refusal = assertThrows(TlsException.class, () -> TlsContext.open(settings(name)));
-        assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal.getMessage());
+    private void assertOpenFails(String name, String reason) {
+        var error = assertThrows(TlsException.class, () -> TlsContext.open(settings(name)));
+        assertTrue(String.valueOf(error.getMessage()).contains(reason), error.getMessage());
     }
 }

@@ -23,11 +23,11 @@ class TokenKeysTest {
     @TempDir
     private Path dir;
 
-    private TestCa authority;
+    private TestCa ca;
 
     @BeforeEach
     void begin() {
-        authority = new TestCa(dir, "ca.crt");
+        ca = new TestCa(dir, "ca.crt");
     }
 
     private Optional<Path> file(String name) {
@@ -40,24 +40,23 @@ class TokenKeysTest {
 
     @ParameterizedTest
     @CsvSource({"RS256,RSA,2048", "PS512,RSA,2048", "ES256,EC,256", "ES512,EC,521", "EdDSA,Ed25519,0"})
-    void a_private_key_is_enough_and_the_public_one_only_checks(String method, String algorithm, int bits)
-            throws Exception {
+    void keyPair_privateKeySignsAndPublicKeyOnlyVerifies(String method, String algorithm, int bits) throws Exception {
         var pair = TestCa.keys(algorithm, bits);
-        authority.issue("own", "x", Duration.ofDays(1), pair, true);
-        authority.write("own.pub", pair.getPublic());
+        ca.issue("own", "x", Duration.ofDays(1), pair, true);
+        ca.write("own.pub", pair.getPublic());
         var signing = read(method, "", "own.key");
         assertTrue(signing.canIssue());
         var token = signing.issue("alice", 7);
         for (var name : new String[] {"own.pub", "own.crt"}) {
-            var checking = read(method, name, "");
-            assertFalse(checking.canIssue());
-            assertEquals(signing.verify(token), checking.verify(token));
+            var verifying = read(method, name, "");
+            assertFalse(verifying.canIssue());
+            assertEquals(signing.verify(token), verifying.verify(token));
         }
         assertEquals(new AuthInfo("alice", 7), signing.verify(token));
     }
 
     @Test
-    void a_short_secret_signs_as_it_is() throws Exception {
+    void shortSecret_verifiesForeignToken() throws Exception {
         Files.writeString(dir.resolve("secret"), "my");
         // Signed by another library: {"username":"alice","revision":7}, without expiry.
         var foreign =
@@ -66,18 +65,18 @@ class TokenKeysTest {
     }
 
     @Test
-    void what_is_of_no_use_is_named() {
-        authority.issue("ec", "x");
-        authority.write("other.pub", TestCa.keys("EC", 256).getPublic());
-        assertRefused("open " + dir.resolve("none.key") + ": no such file", "ES256", "", "none.key");
-        assertRefused(dir.resolve("ec.key") + " cannot be used with RS256", "RS256", "", "ec.key");
-        assertRefused(dir.resolve("ec.key") + " cannot be used with ES512", "ES512", "", "ec.key");
-        assertRefused(dir.resolve("ec.key") + " cannot be used with ES256", "ES256", "other.pub", "ec.key");
-        assertRefused(dir.resolve("other.pub") + ": holds no private key", "ES256", "", "other.pub");
+    void unusableKey_errorNamesFile() {
+        ca.issue("ec", "x");
+        ca.write("other.pub", TestCa.keys("EC", 256).getPublic());
+        assertRejected("open " + dir.resolve("none.key") + ": no such file", "ES256", "", "none.key");
+        assertRejected(dir.resolve("ec.key") + " cannot be used with RS256", "RS256", "", "ec.key");
+        assertRejected(dir.resolve("ec.key") + " cannot be used with ES512", "ES512", "", "ec.key");
+        assertRejected(dir.resolve("ec.key") + " cannot be used with ES256", "ES256", "other.pub", "ec.key");
+        assertRejected(dir.resolve("other.pub") + ": holds no private key", "ES256", "", "other.pub");
     }
 
-    private void assertRefused(String said, String method, String publicKey, String privateKey) {
+    private void assertRejected(String expected, String method, String publicKey, String privateKey) {
         var failure = assertThrows(TlsException.class, () -> read(method, publicKey, privateKey));
-        assertTrue(String.valueOf(failure.getMessage()).contains(said), failure.getMessage());
+        assertTrue(String.valueOf(failure.getMessage()).contains(expected), failure.getMessage());
     }
 }

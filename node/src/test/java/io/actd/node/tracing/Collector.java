@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 /** Receives spans over OTLP. It reads the messages by field numbers, without generated classes. */
 final class Collector implements AutoCloseable {
     /** A span. IDs are hex, {@code parent} is empty for a root span, and times are nanoseconds since the epoch. */
-    record Received(String trace, String id, String parent, String name, long begun, long ended) {}
+    record Received(String trace, String id, String parent, String name, long startNanos, long ended) {}
 
     final BlockingQueue<Received> spans = new LinkedBlockingQueue<>();
     private final Server server;
@@ -32,10 +32,10 @@ final class Collector implements AutoCloseable {
                 .build();
         server = NettyServerBuilder.forPort(0)
                 .addService(ServerServiceDefinition.builder("opentelemetry.proto.collector.trace.v1.TraceService")
-                        .addMethod(export, ServerCalls.<Empty, Empty>asyncUnaryCall((request, answer) -> {
+                        .addMethod(export, ServerCalls.<Empty, Empty>asyncUnaryCall((request, response) -> {
                             receive(request.getUnknownFields());
-                            answer.onNext(Empty.getDefaultInstance());
-                            answer.onCompleted();
+                            response.onNext(Empty.getDefaultInstance());
+                            response.onCompleted();
                         }))
                         .build())
                 .build()

@@ -84,9 +84,9 @@ class TracingTest {
             assertEquals(
                     List.of("proposed", "in the log", "committed", "applied", "answered"),
                     stages.stream().map(Received::name).toList());
-            long at = call.begun();
+            long at = call.startNanos();
             for (var stage : stages) {
-                assertEquals(at, stage.begun());
+                assertEquals(at, stage.startNanos());
                 at = stage.ended();
             }
             assertEquals(call.ended(), at);
@@ -94,7 +94,7 @@ class TracingTest {
     }
 
     @Test
-    void collectorIsAway_nobodyWaitsForIt() throws Exception {
+    void collectorIsDown_callsDoNotWait() throws Exception {
         int port = Ports.free();
         try (var member = member("127.0.0.1:" + port, 1_000_000);
                 var client = Client.builder()

@@ -56,7 +56,7 @@ public final class EmbeddedServer {
             }
 
             @Override
-            public void ended(NodeExit exit, String reason) {}
+            public void onExit(NodeExit exit, String reason) {}
         });
     }
 
