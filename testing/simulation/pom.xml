@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>actd-simulation</artifactId>
   <name>actd simulation</name>
-  <description>A whole cluster on one thread under virtual time, repeatable by seed</description>
+  <description>Deterministic simulation of a whole cluster on one thread in virtual time</description>
   <properties><test.jvms>1</test.jvms></properties>
 
   <dependencies>
@@ -18,7 +18,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <!-- Two simulations beside each other keep two cores busy; little lives long. -->
+        <!-- Two parallel simulations keep two CPUs busy, and most of their objects are short-lived. -->
         <configuration><argLine>${test.jvm.args} -XX:+UseSerialGC -Xmn512m ${short.life}</argLine></configuration>
       </plugin>
     </plugins>

@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>actd-testkit</artifactId>
   <name>actd testkit</name>
-  <description>What tests of several modules need and the product does not</description>
+  <description>Test helpers and history checkers shared by several modules</description>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId><optional>true</optional></dependency> <!-- for the checkers -->

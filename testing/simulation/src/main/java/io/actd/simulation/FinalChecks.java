@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The checks after all faults: every member accepts a write, all members apply the same entries, and their hashes are equal. */
+/**
+ * The checks that run after all faults have healed: every member accepts a write, all members apply the same entries,
+ * and their KV hashes are equal.
+ */
 final class FinalChecks {
     private final List<Host> hosts;
     private final List<Prober> probers = new ArrayList<>();
@@ -38,7 +41,9 @@ final class FinalChecks {
         probers.forEach(Prober::start);
     }
 
-    /** True once all writes have succeeded and all members have the same state. */
+    /**
+     * Returns whether all probe writes have succeeded and all members have the same applied index and this revision.
+     */
     boolean hasConverged(long collectedRevision) {
         if (!probers.stream().allMatch(Prober::succeeded)) return false;
         long applied = -1;
@@ -53,12 +58,12 @@ final class FinalChecks {
         return true;
     }
 
-    /** The differences between members at the end; empty if there are none. */
+    /** Returns the differences between the members' final states as violations; empty if there are none. */
     List<String> verify(long collectedRevision) {
         var violations = new ArrayList<String>();
         if (!hasConverged(collectedRevision)) {
             violations.add(
-                    "LIVENESS long after everything healed: collected " + collectedRevision + ", " + describeHosts());
+                    "LIVENESS members did not converge after all faults healed: watched revision " + collectedRevision + ", " + describeHosts());
             return violations;
         }
         HashKVResponse first = null;
@@ -74,7 +79,7 @@ final class FinalChecks {
             violations.addAll(orphanedLeaseKeys(host.name(), api.state()));
             var outcome = api.state().hashKv(HashKVRequest.getDefaultInstance());
             if (!(outcome instanceof Outcome.Success ok)) {
-                violations.add("HASH refused by " + host.name() + ": " + outcome);
+                violations.add("HASH request failed on " + host.name() + ": " + outcome);
                 continue;
             }
             var hash = (HashKVResponse) ok.response();
@@ -85,7 +90,7 @@ final class FinalChecks {
         return violations;
     }
 
-    /** A pair lives no longer than its lease (spec L-4). */
+    /** Finds keys that outlived their lease (spec L-4). */
     private static List<String> orphanedLeaseKeys(String name, StateMachine state) {
         var allKeys = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
         if (!(state.range(allKeys.build()) instanceof Outcome.Success ok)) return List.of();
@@ -103,7 +108,7 @@ final class FinalChecks {
                     var api = host.api();
                     return host.name() + " "
                             + (api == null
-                                    ? "does not serve"
+                                    ? "is not serving"
                                     : api.status() + " applied " + api.state().appliedIndex() + " revision "
                                             + api.state().store().revision());
                 })

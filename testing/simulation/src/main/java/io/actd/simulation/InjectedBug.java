@@ -1,11 +1,11 @@
 package io.actd.simulation;
 
-/** A fault that the members have on purpose, to test that the simulation finds the writes that are lost by it. */
+/** A deliberate defect of all members, to verify that the simulation detects the writes that it loses. */
 public enum InjectedBug {
     NONE(""),
-    /** Disks report a sync without doing it. */
+    /** Disks report a successful sync without syncing. */
     LYING_DISKS("--lying-disks"),
-    /** A member that lost its disk takes its place again with an empty one, as in etcd. */
+    /** A member that lost its disk rejoins under its old member id with an empty disk, as in etcd. */
     NO_IDENTITIES("--no-identities");
 
     private final String option;

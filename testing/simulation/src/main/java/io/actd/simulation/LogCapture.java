@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Catches the log messages of members on this thread: all for the trace, and errors as the reason why a member ended. */
+/**
+ * Captures what members log on the current thread: all messages for the trace, and errors to explain why a member
+ * exited.
+ */
 final class LogCapture extends AppenderBase<ILoggingEvent> {
     private static final ThreadLocal<@Nullable BiConsumer<Level, String>> SINK = new ThreadLocal<>();
     private static final LoggerContext CONTEXT = install();
@@ -28,13 +31,13 @@ final class LogCapture extends AppenderBase<ILoggingEvent> {
         return context;
     }
 
-    /** From now on, {@code sink} gets the messages of this thread from that level on. */
+    /** Sends this thread's messages of at least {@code minLevel} to {@code sink} until {@link #stopCapturing}. */
     static void start(Level minLevel, BiConsumer<Level, String> sink) {
         CONTEXT.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(minLevel);
         SINK.set(sink);
     }
 
-    static void stopReading() {
+    static void stopCapturing() {
         SINK.remove();
     }
 

@@ -17,7 +17,11 @@ public final class MemberSettings {
 
     private MemberSettings() {}
 
-    /** @param initial the members that found the cluster */
+    /**
+     * Returns the configuration of member {@code self}.
+     *
+     * @param initial the members of the initial cluster
+     */
     public static MemberConfig of(Plan plan, Member self, List<Member> initial) {
         var dataDir = Path.of("/" + self.getName());
         return new MemberConfig(

@@ -10,20 +10,19 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Everything that is decided before a simulation begins. The same plan with other faults is another simulation with the same
- * random choices.
+ * The complete input of a simulation. Changing the faults of a plan gives another simulation with the same seed.
  *
- * @param seed of all random choices during the simulation
- * @param scenario name of its scenario, empty for a mix of everything
- * @param members number of members at the start
- * @param spares number of machines that run no member at first
- * @param load how long clients and faults continue; then everything heals
- * @param clients number and behaviour of the clients
- * @param schedulingDelayNanos how late a thread may start, 0 for at once
- * @param snapshotCount applied entries between two snapshot marks
- * @param catchupEntries entries kept in memory for slow followers
- * @param minorityFaults faults of a few machines that stay for a while after all others have healed
- * @param injectedBug of all members, to test that the simulation notices it
+ * @param seed seeds all random choices during the simulation
+ * @param scenario the name of the scenario; empty for a random mix of faults
+ * @param members the initial cluster size
+ * @param spares the number of hosts that run no member at first
+ * @param load how long clients and faults are active; afterwards all faults heal
+ * @param clients the number and behaviour of the clients
+ * @param schedulingDelayNanos the maximum delay before a thread runs; 0 for none
+ * @param snapshotCount the number of applied entries between two snapshots
+ * @param catchupEntries the number of entries kept in memory for slow followers
+ * @param minorityFaults faults of a minority of hosts that last for a while after all others have healed
+ * @param injectedBug a defect of all members, to verify that the simulation detects it
  */
 public record Plan(
         long seed,
@@ -41,14 +40,14 @@ public record Plan(
     /**
      * The clients of the cluster.
      *
-     * @param kvClients number of clients that read and write pairs
-     * @param mix the requests of these clients
-     * @param leaseClients number of clients that hold leases
-     * @param permissionClient whether there is a user whose permission is granted and revoked again and again
-     * @param watchStreams number of watching clients, with one to four ranges each; the first also records all changes
-     * @param thinkNanos longest time between an answer and the client's next request
-     * @param pauseNanos longest pause after a burst of requests
-     * @param compactEveryNanos longest time between two compactions
+     * @param kvClients the number of clients that read and write keys
+     * @param mix the requests of the KV clients
+     * @param leaseClients the number of clients that hold leases
+     * @param permissionClient whether a user's permission is repeatedly granted and revoked
+     * @param watchStreams the number of watch streams, with one to four watches each; the first also records all events
+     * @param thinkNanos the maximum time between a response and the client's next request
+     * @param pauseNanos the maximum pause after a burst of requests
+     * @param compactEveryNanos the maximum time between two compactions
      */
     public record Clients(
             int kvClients,
@@ -82,7 +81,7 @@ public record Plan(
         faults = List.copyOf(faults);
     }
 
-    /** The plan of this seed, with a mix of faults. With one of 32 seeds, disks are put back to an earlier state. */
+    /** Returns the plan of a seed, with a random mix of faults. One seed in 32 rolls disks back to an earlier state. */
     public static Plan mixed(long seed, int members) {
         var plan = mixedWithoutRollback(seed, members);
         if (members < 3 || Math.floorMod(seed, 32) != 7) return plan;
@@ -122,17 +121,17 @@ public record Plan(
     private static List<Fault> faults(SplittableRandom random, int members, int joining, Duration load) {
         var faults = new ArrayList<>(FaultGenerator.mixed(random, members + joining, load));
         faults.addAll(FaultGenerator.growth(random, joining, load));
-        faults.addAll(FaultGenerator.lostDisks(random, members + joining, load)); // last, so that old seeds stay valid
+        faults.addAll(FaultGenerator.lostDisks(random, members + joining, load)); // drawn last, so that existing seeds keep their other faults
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }
 
-    /** The lateness of threads on an idle, a busy or a very busy machine. */
+    /** Picks the maximum scheduling delay of an idle, a busy or an overloaded host. */
     public static long randomSchedulingDelayNanos(SplittableRandom random) {
         return SCHEDULING_DELAYS_NANOS[random.nextInt(SCHEDULING_DELAYS_NANOS.length)];
     }
 
-    /** The number of members in the cluster of a seed: 1, 3 or 5. */
+    /** Returns the default cluster size for a seed: 1, 3 or 5. */
     public static int membersOf(long seed) {
         return switch (Math.floorMod(seed, 8)) {
             case 0, 3, 5 -> 1;
@@ -141,7 +140,7 @@ public record Plan(
         };
     }
 
-    /** The part of this plan that {@code subset} leaves. */
+    /** Returns this plan reduced to {@code subset}. */
     public Plan subset(PlanSubset subset) {
         var remaining = subset.faults().stream().map(faults::get).toList();
         return with(
@@ -153,17 +152,17 @@ public record Plan(
                 remaining);
     }
 
-    /** The same plan with only these faults, and no minority. */
+    /** Returns this plan with only these faults, and without minority faults. */
     public Plan withFaults(List<Fault> newFaults) {
         return with(seed, load, clients, List.of(), injectedBug, newFaults);
     }
 
-    /** The same plan for members with a fault of their own. */
+    /** Returns this plan with a bug injected into all members. */
     public Plan with(InjectedBug bug) {
         return with(seed, load, clients, minorityFaults, bug, faults);
     }
 
-    /** The same plan, but a few machines keep these faults when all others heal. */
+    /** Returns this plan with faults that a minority keeps after all others have healed. */
     public Plan withMinority(List<Fault> newFaults) {
         return with(seed, load, clients, newFaults, injectedBug, faults);
     }
@@ -190,7 +189,7 @@ public record Plan(
                 newFaults);
     }
 
-    /** The command that runs this plan again. */
+    /** Returns the command line that replays this plan. */
     public String command() {
         var selector = scenario.isEmpty() ? "--members " + members : "--scenario " + scenario;
         return "testing/simulate " + selector + " --seed " + seed

@@ -8,20 +8,20 @@ import java.util.Map;
 /**
  * The result of a simulation.
  *
- * @param hash of everything that happened
- * @param virtualNanos length of the simulation in virtual time
- * @param convergenceNanos time from the end of all faults until all members were in the same state again
- * @param majorityRecoveryNanos time until an undisturbed majority answered all calls, 0 if there was none
- * @param steps number of tasks that ran
- * @param operations number of calls by clients
- * @param succeeded number of calls that were answered
- * @param revision of the store at the end
- * @param powerLosses how often a single machine lost power while its member ran, and lost data that was not durable
- * @param faults how often each kind took effect
- * @param crashes how often a process died at each failpoint
+ * @param hash the hash of the trace
+ * @param virtualNanos the length of the simulation in virtual time
+ * @param convergenceNanos the time from the healing of all faults until all members had the same state
+ * @param majorityRecoveryNanos the time until a healthy majority served all calls; 0 if that was not checked
+ * @param steps the number of tasks that ran
+ * @param operations the number of client calls
+ * @param succeeded the number of successful calls
+ * @param revision the final store revision
+ * @param powerLosses how often a single host lost power while its member ran, and lost unsynced data
+ * @param faults how often each kind of fault took effect
+ * @param crashes how often a process crashed at each failpoint
  * @param coverage how often each kind of event occurred; empty if the history was not checked
- * @param windows number of parts of the history for which an order was searched
- * @param violations broken promises; empty if there are none
+ * @param windows the number of history windows that were checked for linearizability
+ * @param violations the violated invariants; empty if there are none
  */
 public record Report(
         long hash,
@@ -45,11 +45,12 @@ public record Report(
         violations = List.copyOf(violations);
     }
 
+    /** Returns whether no invariant was violated. */
     public boolean ok() {
         return violations.isEmpty();
     }
 
-    /** True if a power loss, of one machine or of all, lost data. */
+    /** Returns whether a power loss, of one host or of all, lost data. */
     public boolean hasLostData() {
         return powerLosses > 0 || faults.containsKey(Fault.Kind.POWER_LOSS_OF_ALL);
     }

@@ -41,11 +41,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates one cluster. Clients and faults act for a while; then everything heals, and all observations are checked. It runs
- * only on the calling thread. Equal plans give equal reports.
+ * Simulates one cluster. Clients and faults are active for a while; then all faults heal, and the recorded history is
+ * checked. Everything runs on the calling thread, and equal plans give equal reports.
  */
 public final class Simulation {
-    /** The least number of calls in a window of the search for an order. */
+    /** The minimum number of calls in a window of the linearizability check. */
     private static final int MIN_WINDOW_OPERATIONS = 20;
 
     private static final int FIRST_LEASE_CLIENT_ID = 50;
@@ -53,17 +53,17 @@ public final class Simulation {
     private static final KvClient.Pacing PINNED_CLIENT_PACING = new KvClient.Pacing(200_000_000, 20, 200_000_000);
 
     private static final Duration MINORITY_FAULT_DURATION = LivenessChecker.MAJORITY_RECOVERY_TIMEOUT.plusSeconds(5);
-    /** About three times the longest time in some hundred seeds. */
+    /** About three times the maximum observed over several hundred seeds. */
     private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(40);
 
-    /** About three times the longest time in some thousand seeds, repairs included: 28 s. */
+    /** About three times the maximum observed over several thousand seeds, repairs included: 28 s. */
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(80);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final long MAX_RESTART_DELAY_NANOS = 3_000_000_000L;
     private static final long FAST_RESTART_DELAY_NANOS = 100_000_000L;
 
-    /** Longer than any pause. */
+    /** Longer than any injected pause. */
     private static final long MAX_EXIT_DELAY_NANOS = 10_000_000_000L;
 
     /** A hundred times the steps of the longest simulation. */
@@ -108,19 +108,23 @@ public final class Simulation {
         queue.setMaxSchedulingDelay(plan.schedulingDelayNanos());
     }
 
-    /** Runs a plan to its end. */
+    /** Runs a plan to completion and checks it. */
     public static Report run(Plan plan) {
         return run(plan, null);
     }
 
-    /** @param lines gets the trace, line by line */
+    /**
+     * Runs a plan to completion and checks it.
+     *
+     * @param lines receives the trace, line by line; null for no trace
+     */
     public static Report run(Plan plan, @Nullable Consumer<String> lines) {
         return new Simulation(plan, true, lines).run();
     }
 
     /**
-     * Runs a successful plan a second time, only for the hash of its report. An equal hash means an equal history, so states and
-     * answers are not checked again.
+     * Runs a successful plan a second time, only to compute its hash. An equal hash implies an equal history, so states
+     * and responses are not checked again.
      */
     public static Report replay(Plan plan) {
         return new Simulation(plan, false, null).run();
@@ -131,7 +135,7 @@ public final class Simulation {
         try {
             return simulate();
         } finally {
-            LogCapture.stopReading();
+            LogCapture.stopCapturing();
         }
     }
 
@@ -155,7 +159,7 @@ public final class Simulation {
         long healedNanos = queue.now();
         load.stop();
         if (!runUntil(this::isRepaired, REPAIR_TIMEOUT))
-            reportViolation("LIVENESS a change of members or a repair did not come about in " + REPAIR_TIMEOUT);
+            reportViolation("LIVENESS a membership change or repair did not complete within " + REPAIR_TIMEOUT);
         var finalChecks = new FinalChecks(plan, hosts, recorder, queue, random.split());
         finalChecks.start();
         runUntil(() -> load.isDone(finalChecks), CONVERGENCE_TIMEOUT);
@@ -185,9 +189,9 @@ public final class Simulation {
     }
 
     /**
-     * Heals all machines except a minority. The majority must answer all calls soon, and from then on all the time.
+     * Heals all hosts except a minority. The majority must soon serve all calls, and keep doing so.
      *
-     * @return the time until the majority answered all calls
+     * @return the time until the majority served all calls
      */
     private long runWithMinorityFaults(Nemesis nemesis, Clients load) {
         var majority = nemesis.healAllBut(plan.minorityFaults());
@@ -210,7 +214,7 @@ public final class Simulation {
         }
     }
 
-    /** Runs until the condition is true; false if it was not in that time. */
+    /** Runs until the condition holds or an invariant is violated; returns false on timeout. */
     private boolean runUntil(BooleanSupplier condition, Duration timeout) {
         long end = queue.now() + timeout.toNanos();
         while (!condition.getAsBoolean() && violations.isEmpty() && queue.now() < end) runFor(POLL_INTERVAL);
@@ -245,7 +249,7 @@ public final class Simulation {
             reportViolation(violation.rule() + " " + violation.evidence());
     }
 
-    // ---- machines
+    // ---- hosts
 
     private void addMachines(SimulatedNetwork network) {
         var all = new ArrayList<Member>();
@@ -308,7 +312,7 @@ public final class Simulation {
         }
     };
 
-    /** After a failed write or sync of the log, it is unknown what is on the disk: the member must stop. */
+    /** After a failed write or sync of the WAL, the content of the disk is unknown, so the member must exit. */
     private void onDiskFailure(Host host, Operation operation, Path path) {
         recordDisturbance(host);
         trace.event(queue.now(), host.name(), operation + " of " + path + " fails");
@@ -317,7 +321,7 @@ public final class Simulation {
         if (!fatal || !path.toString().endsWith(".wal") || process == null) return;
         environment.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (process.isAlive() && !process.isPaused())
-                reportViolation("STOPS_ITSELF " + host.name() + " goes on after a failed " + operation + " of " + path);
+                reportViolation("EXITS_ON_WAL_ERROR " + host.name() + " keeps running after a failed " + operation + " of " + path);
         });
     }
 
@@ -328,7 +332,7 @@ public final class Simulation {
 
     private void onUnrecoverable(Host host) {
         reportViolation(
-                "BEYOND_HELP " + host.name() + " does not start with files that are as they were: " + lastError);
+                "STARTS_AFTER_REPAIR " + host.name() + " does not start with its restored files: " + lastError);
     }
 
     private void onProcessExit(Host host, Host.ExitCause cause, @Nullable Throwable reason) {
@@ -340,18 +344,18 @@ public final class Simulation {
         }
         var description = reason == null ? lastError : reason + "; " + lastError;
         if (cause == Host.ExitCause.EXITED && !host.mayHaveFailedOnDisk(description) && !host.isAllowedToExit())
-            reportViolation("STAYS_UP " + host.name() + " ended by itself: " + description);
+            reportViolation("STAYS_UP " + host.name() + " exited unexpectedly: " + description);
         environment.after(random.nextLong(maxRestartDelayNanos), "restart", () -> {
             if (!host.isRunning() && host.shouldRun() && !corruptions.isRepairing(host)) host.start();
         });
     }
 
-    /** A member has refused to start. Its message must name the damaged directory, so that the operator can repair it. */
+    /** A member failed to start. Its error must name the corrupt directory, so that an operator can repair it. */
     private void onStartRejected(Host host, @Nullable Throwable reason) {
         var message = String.valueOf(reason);
-        trace.event(queue.now(), host.name(), "refuses to start: " + message);
+        trace.event(queue.now(), host.name(), "fails to start: " + message);
         if (!message.contains(host.config().dataDir().resolve("member").toString()))
-            reportViolation("REASON " + host.name() + " does not say what is damaged: " + message);
+            reportViolation("NAMES_CORRUPT_DIRECTORY " + host.name() + " does not report what is corrupt: " + message);
         corruptions.onStartRejected(host);
     }
 
@@ -403,7 +407,7 @@ public final class Simulation {
             compactor.start();
         }
 
-        /** Starts one more client, which sends requests only to this machine, without long pauses. */
+        /** Starts another client, which calls only this host and makes no long pauses. */
         void addPinnedClient(Host host) {
             int number = FIRST_PINNED_CLIENT_ID + hosts.indexOf(host);
             var mix = plan.clients().mix();
@@ -422,7 +426,8 @@ public final class Simulation {
         }
 
         /**
-         * True when all clients are done. It waits for every answer, because calls with an unknown outcome belong to the history.
+         * Returns whether all clients are done. Waits forevery call to complete, because calls with an unknown outcome
+         * belong in the history.
          */
         boolean isDone(FinalChecks finalChecks) {
             return finalChecks.hasConverged(watches.log().seenRevision())

@@ -25,10 +25,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Reads one segment of a log that is cut at every byte, and with every bit flipped, one at a time (track record D12, D15).
+ * Recovers a WAL segment that is truncated at every byte, and with each of its bits flipped in turn (track record D12,
+ * D15).
  *
- * <p>From a cut log, a member must recover all batches that ended before the cut, and no wrong entries. A log that is cut in its
- * head must be refused. A log with a flipped bit must be refused, or still be read completely.
+ * <p>From a truncated segment, recovery must return all batches that end before the truncation, and no wrong entries. A
+ * segment truncated within its header must be rejected. A segment with a flipped bit must either be rejected or be
+ * recovered completely.
  */
 public final class WalCorruptionCheck {
     private static final Path DIRECTORY = Path.of("/log");
@@ -39,31 +41,35 @@ public final class WalCorruptionCheck {
     private static final long SELF = 7;
 
     /**
-     * The result for cut logs.
+     * The result of {@link #checkTruncations}.
      *
-     * @param tried number of cuts
-     * @param problems a line for each log that was not read as promised
+     * @param tried the number of lengths tried
+     * @param problems one line for each length that was not recovered correctly
      */
     public record TruncationResult(long tried, List<String> problems) {}
 
     /**
-     * The result for logs with a flipped bit.
+     * The result of {@link #checkBitFlips}.
      *
-     * @param detected number of logs that were refused
-     * @param harmless number of logs that were read completely all the same
-     * @param problems a line for each of the others
+     * @param detected the number of flips for which the WAL was rejected
+     * @param harmless the number of flips for which the WAL was still recovered completely
+     * @param problems one line for each other flip
      */
     public record BitFlipResult(long detected, long harmless, List<String> problems) {}
 
     private final WalOptions options;
     private final List<Entry> written = new ArrayList<>();
-    /** The number of complete entries in the log, by the log's length in bytes. */
+    /** The number of complete entries in the segment, by the segment's length in bytes. */
     private final TreeMap<Integer, Integer> countByEnd = new TreeMap<>();
 
     private final byte[] segmentBytes;
     private final int end;
 
-    /** @param bytes approximate length of the log */
+    /**
+     * Writes a segment of random entries.
+     *
+     * @param bytes the approximate length of the segment
+     */
     public WalCorruptionCheck(long seed, int bytes) {
         options = WalOptions.DEFAULTS.withSegmentBytes(bytes + LAST_BATCH_RESERVE_BYTES);
         var random = new SplittableRandom(seed);
@@ -88,7 +94,10 @@ public final class WalCorruptionCheck {
         return new WalBatch(entries, new HardState(1, SELF, written.size()), null, true);
     }
 
-    /** Records and returns the log's present end. A record's last byte is not zero, and records are padded to whole words. */
+    /**
+     * Records and returns the current end of the segment. A record's last byte is not zero, and records are padded to
+     * whole words.
+     */
     private int recordEnd(SimulatedDisk disk) {
         var bytes = content(disk);
         int used = bytes.length;
@@ -98,17 +107,17 @@ public final class WalCorruptionCheck {
         return wordEnd;
     }
 
-    /** Reads the log cut to every possible length. */
+    /** Recovers the segment truncated to every possible length. */
     public TruncationResult checkTruncations() {
         var problems = new ArrayList<String>();
-        LogCapture.start(Level.ERROR, (level, expected) -> {}); // ignores the message about a torn end for each cut
+        LogCapture.start(Level.ERROR, (level, expected) -> {}); // suppresses the warning about a torn tail
         try {
             for (int length = 0; length < end; length++) {
                 var problem = checkTruncation(length);
-                if (!problem.isEmpty()) problems.add("cut at " + length + ": " + problem);
+                if (!problem.isEmpty()) problems.add("truncated at " + length + ": " + problem);
             }
         } finally {
-            LogCapture.stopReading();
+            LogCapture.stopCapturing();
         }
         return new TruncationResult(end, problems);
     }
@@ -116,7 +125,7 @@ public final class WalCorruptionCheck {
     private String checkTruncation(int length) {
         var before = countByEnd.floorEntry(length);
         try (var wal = Wal.open(environment(diskWith(Arrays.copyOf(segmentBytes, length))), DIRECTORY, options)) {
-            if (before == null) return "started without its head";
+            if (before == null) return "opened without its header";
             var recovered = wal.recovered().entries();
             if (recovered.size() < before.getValue()) return recovered.size() + " entries of " + before.getValue();
             return isPrefix(recovered) ? "" : "other entries than were written";
@@ -125,7 +134,7 @@ public final class WalCorruptionCheck {
         }
     }
 
-    /** Reads the log once with each of its bits flipped. */
+    /** Recovers the segment once for each of its bits, with that bit flipped. */
     public BitFlipResult checkBitFlips() {
         var problems = new ArrayList<String>();
         var disk = diskWith(segmentBytes);

@@ -33,32 +33,33 @@ class SimulationTest {
     private static final int THREADS = 2;
 
     /**
-     * Seeds that once failed. They become other simulations when plans change, so the tests named beside them test the same bugs.
+     * Seeds that once failed. They turn into different simulations when plans change, so the tests named beside them
+     * cover the same bugs.
      */
     private static final List<Plan> REGRESSIONS = List.of(
             Plan.mixed(26, 3), // WalCrashTest: unsynced records of a killed process counted as durable
             Plan.mixed(107, 3), // the same
-            Plan.mixed(15, 3), // forwarded proposals that come twice
+            Plan.mixed(15, 3), // duplicated forwarded proposals
             Plan.mixed(70, 3), // the same
             Plan.mixed(464, 1), // StartIT: a voter could not join the only member that waited for it
             Plan.mixed(683, 1), // the same
             Plan.mixed(
                     987, 1), // LessorResponsesTest: a leader that was removed renewed a lease the next one had revoked
-            Plan.mixed(2226, 3), // MembershipTest: of two voters the one that led was removed, the other never heard
-            Plan.mixed(3003, 3), // LessorResponsesTest: a keep-alive was answered after the lease's revocation had been
+            Plan.mixed(2226, 3), // MembershipTest: the leader of two voters was removed, and the other never learned of it
+            Plan.mixed(3003, 3), // LessorResponsesTest: a keep-alive succeeded after the lease's revocation had
             Plan.mixed(3055, 3), // the same
             Plan.mixed(3090, 3), // the same
-            Plan.mixed(1795344202578L, 3), // MembershipTest: of two voters one left, the other did not know
+            Plan.mixed(1795344202578L, 3), // MembershipTest: one of two voters left, and the other did not know
             Plan.mixed(1795344202953L, 3), // the same
             Plan.mixed(1795344201683L, 1), // the same
-            Plan.mixed(1795298027938L, 3), // track record: of two voters the one that led left while the other was down
+            Plan.mixed(1795298027938L, 3), // track record: the leader of two voters left while the other was down
             Plan.mixed(
                     1795344202301L, 1), // LinearizabilityCheckerTest: too many writes of unknown outcome for the search
             Plan.mixed(
-                    3016551, 3), // BootstrapOrJoinTest: a disk put back to before it joined waited for a place for ever
+                    3016551, 3), // BootstrapOrJoinTest: a disk rolled back to before it joined waited forever to be registered
             Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
             Plan.mixed(3014882, 3), // LivenessCheckerTest: the leader had the lasting fault, and crashed late
-            Plan.mixed(9230, 3)); // of the simulation: a call still under way at the end was not in the history
+            Plan.mixed(9230, 3)); // a bug of the simulation: a call still in flight at the end was missing from the history
 
     @Tag("soak")
     @Test

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Cuts a log of 4 KiB at every byte, and flips each of its bits (track record D12, D15). */
+/** Truncates a WAL of 4 KiB at every byte, and flips each of its bits (track record D12, D15). */
 class WalCorruptionCheckTest {
     private static final int BYTES = 4 << 10;
 
@@ -18,7 +18,7 @@ class WalCorruptionCheckTest {
     void walTruncatedAnywhere_recoversCompleteBatchesOrIsRejected() {
         var truncations = check.checkTruncations();
         assertEquals(List.of(), truncations.problems());
-        assertTrue(truncations.tried() >= BYTES, () -> "cuts " + truncations.tried());
+        assertTrue(truncations.tried() >= BYTES, () -> "truncations " + truncations.tried());
     }
 
     @Tag("soak")

@@ -4,7 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 
-/** The etcd release that tests compare actd with. {@code testing/bench/get-etcd} builds it; programs on the PATH are never used. */
+/**
+ * The etcd release that tests compare actd with. {@code testing/bench/get-etcd} builds it; binaries on the PATH are
+ * never used.
+ */
 public final class Etcd {
     /** Relative to a module's directory, in which its tests run. */
     private static final Path DIRECTORY = Path.of("../../target/etcd-3.7.1");

@@ -21,7 +21,7 @@ public class ExternalMember implements AutoCloseable {
     /** The exit code of a process killed by SIGKILL. */
     public static final int KILLED = 128 + 9;
 
-    /** A busy machine may need more. */
+    /** Can be raised for an overloaded host. */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 180));
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
@@ -37,7 +37,7 @@ public class ExternalMember implements AutoCloseable {
     private LogLines log;
 
     /**
-     * Starts the program without waiting, also for tests in which it must refuse to start.
+     * Starts the process without waiting for it to be ready, so it also suits tests in which startup must fail.
      *
      * @param environment variables in addition to those of this JVM
      * @param logFile receives the output of all runs
@@ -62,10 +62,10 @@ public class ExternalMember implements AutoCloseable {
         }
     }
 
-    /** Waits for the log line that says that it serves clients. Fails with the last log lines if the process exits first. */
+    /** Waits until the member logs that it serves clients. Fails with the last log lines if the process exits first. */
     public ExternalMember awaitReady() {
         if (!awaitReadyOrExit()) {
-            throw new AssertionError("server ended with " + process.exitValue() + ":\n" + log.tail(30));
+            throw new AssertionError("server exited with " + process.exitValue() + ":\n" + log.tail(30));
         }
         return this;
     }
@@ -90,7 +90,7 @@ public class ExternalMember implements AutoCloseable {
         return awaitExit();
     }
 
-    /** Stops the process with SIGTERM and waits for its end; returns the exit code. */
+    /** Stops the process with SIGTERM and waits for it to exit; returns the exit code. */
     public int terminate() {
         signal("TERM");
         return awaitExit();
@@ -131,16 +131,16 @@ public class ExternalMember implements AutoCloseable {
         }
     }
 
-    /** Lets a paused process go on. */
+    /** Resumes a paused process with SIGCONT. */
     public void resume() {
         signal("CONT");
     }
 
-    /** Waits for the end of the process; returns its exit code, 128 + n for signal n. */
+    /** Waits for the process to exit; returns its exit code, 128 + n for signal n. */
     public int awaitExit() {
         try {
             if (!process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError("server does not end:\n" + log.tail(30));
+                throw new AssertionError("server did not exit:\n" + log.tail(30));
             }
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -148,9 +148,9 @@ public class ExternalMember implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Waits until the server is ready (true) or has ended (false). */
+    /** Waits until the server is ready (true) or has exited (false). */
     public boolean awaitReadyOrExit() {
-        return Polling.await("server ready or ended, see " + logFile, READY_TIMEOUT, () -> {
+        return Polling.await("server ready or exited, see " + logFile, READY_TIMEOUT, () -> {
             if (log.find(ExternalMember::isReadyLine).isPresent()) {
                 return Optional.of(true);
             }

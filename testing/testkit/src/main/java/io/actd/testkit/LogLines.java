@@ -64,7 +64,7 @@ public final class LogLines {
         position += start;
     }
 
-    /** The first line for which the property holds, if it was written already. */
+    /** Returns the first line so far that matches the predicate. */
     public Optional<String> find(Predicate<String> predicate) {
         return all().stream().filter(predicate).findFirst();
     }

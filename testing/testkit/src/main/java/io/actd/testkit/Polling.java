@@ -9,19 +9,23 @@ import java.util.function.Supplier;
 public final class Polling {
     private Polling() {}
 
-    /** As below, every two milliseconds. */
+    /** Like {@link #await(String, Duration, Duration, Supplier)}, polling every two milliseconds. */
     public static <T> T await(String description, Duration timeout, Supplier<Optional<T>> value) {
         return await(description, timeout, Duration.ofMillis(2), value);
     }
 
-    /** Returns the first value that the supplier gives; throws an {@link AssertionError} that names it after the timeout. */
+    /**
+     * Polls {@code value} until it is present, and returns it.
+     *
+     * @throws AssertionError with the description, if the timeout passes first
+     */
     public static <T> T await(String description, Duration timeout, Duration interval, Supplier<Optional<T>> value) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             Optional<T> result = value.get();
             if (result.isPresent()) return result.get();
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("waited " + timeout.toSeconds() + " s in vain for: " + description);
+                throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting for: " + description);
             }
             LockSupport.parkNanos(interval.toNanos());
         }

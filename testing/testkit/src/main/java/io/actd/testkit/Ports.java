@@ -31,12 +31,12 @@ public final class Ports {
 
     private Ports() {}
 
-    /** So many different ports, as by {@link #free()}. */
+    /** Returns {@code count} distinct ports, each as by {@link #free()}. */
     public static int[] free(int count) {
         return IntStream.generate(Ports::free).limit(count).toArray();
     }
 
-    /** A port at which no process listens, and that neither this JVM nor another one that still runs has returned recently. */
+    /** Returns a port on which no process listens, and which no running test JVM has handed out recently. */
     public static synchronized int free() {
         try {
             while (true) {

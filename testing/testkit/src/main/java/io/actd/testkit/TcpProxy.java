@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
-/** A port that forwards to a server. A test can make it fall silent and cut its connections. */
+/** A TCP proxy on loopback. A test can pause its traffic and close its connections. */
 public final class TcpProxy implements AutoCloseable {
     private volatile URI target;
     private final ServerSocket serverSocket;
@@ -17,19 +17,23 @@ public final class TcpProxy implements AutoCloseable {
     private volatile CountDownLatch resumed = new CountDownLatch(0);
     private volatile boolean rejecting;
 
-    /** @param target URL of the server */
+    /**
+     * Starts listening on a free port.
+     *
+     * @param target the URL of the server
+     */
     public TcpProxy(String target) throws IOException {
         this.target = URI.create(target);
         this.serverSocket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::accept);
     }
 
-    /** From now on forwards to the server at that URL. */
+    /** Forwards new connections to the server at that URL. */
     public void redirectTo(String url) {
         target = URI.create(url);
     }
 
-    /** The URL at which clients reach the server through this cable. */
+    /** Returns the URL at which clients reach the server through this proxy. */
     public String url() {
         return "http://127.0.0.1:" + serverSocket.getLocalPort();
     }
@@ -74,7 +78,7 @@ public final class TcpProxy implements AutoCloseable {
                 to.getOutputStream().write(buffer, 0, n);
             }
         } catch (IOException | InterruptedException e) {
-            // cut
+            // the connection was closed
         }
     }
 
@@ -88,19 +92,19 @@ public final class TcpProxy implements AutoCloseable {
         resumed.countDown();
     }
 
-    /** Ends all connections; new ones are possible. */
+    /** Closes all connections; new ones are still accepted. */
     public void disconnect() throws IOException {
         for (var socket : sockets) socket.close();
         sockets.clear();
     }
 
-    /** Ends all connections, and those to come. */
+    /** Closes all connections, and closes new ones as soon as they are accepted. */
     public void rejectConnections() throws IOException {
         rejecting = true;
         disconnect();
     }
 
-    /** New connections are possible again. */
+    /** Undoes {@link #rejectConnections}. */
     public void acceptConnections() {
         rejecting = false;
     }

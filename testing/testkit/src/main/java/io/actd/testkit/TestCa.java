@@ -30,7 +30,10 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 
-/** A certificate authority of a test: writes {@code NAME.crt} and {@code NAME.key} into a directory, and {@code ca.crt}. */
+/**
+ * A CA for tests. Writes its own certificate, and {@code NAME.crt} and {@code NAME.key} for each certificate that it
+ * issues, into a directory.
+ */
 public final class TestCa {
     private static final String SIGNATURE = "SHA256withECDSA";
 
@@ -40,9 +43,9 @@ public final class TestCa {
     private long serial = 1;
 
     /**
-     * Makes the authority and writes its certificate.
+     * Creates the CA and writes its certificate.
      *
-     * @param certificate name of that file, e.g. {@code ca.crt}
+     * @param certificate the name of that file, e.g. {@code ca.crt}
      */
     public TestCa(Path directory, String certificate) {
         this.directory = directory;
@@ -52,15 +55,17 @@ public final class TestCa {
         write(certificate, certificate(name, keys, validity, List.of(), true));
     }
 
-    /** An EC certificate for that common name and those hosts, valid for a day. */
+    /** Issues an EC certificate for that common name and those hosts, valid for a day. */
     public void issue(String file, String commonName, String... hosts) {
         issue(file, commonName, Duration.ofDays(1), keys("EC", 256), true, hosts);
     }
 
     /**
-     * @param validity from an hour ago on; negative: it has expired
-     * @param pkcs8 how the private key is written; else in the old form of its algorithm, SEC1 or PKCS#1
-     * @param hosts DNS names and IP addresses of the certificate
+     * Issues a certificate that is valid from an hour ago.
+     *
+     * @param validity the time from now until it expires; negative for an expired certificate
+     * @param pkcs8 whether the private key is written as PKCS#8, rather than as SEC1 or PKCS#1
+     * @param hosts the DNS names and IP addresses of the certificate
      */
     public void issue(
             String file, String commonName, Duration validity, KeyPair keyPair, boolean pkcs8, String... hosts) {
@@ -87,7 +92,7 @@ public final class TestCa {
         return new PemObject("EC PRIVATE KEY", sec1.getEncoded());
     }
 
-    /** Writes a DER list of revoked certificates with that serial number; the first certificate issued has 2. */
+    /** Writes a DER-encoded CRL that revokes one serial number; the first issued certificate has number 2. */
     public void revoke(String file, long serialNumber) {
         try {
             var builder =
@@ -99,7 +104,12 @@ public final class TestCa {
         }
     }
 
-    /** @param algorithm RSA, EC or Ed25519 (without a size) */
+    /**
+     * Generates a key key-value.
+     *
+     * @param algorithm RSA, EC or Ed25519
+     * @param bits the key size; 0 for Ed25519
+     */
     public static KeyPair keys(String algorithm, int bits) {
         try {
             var generator = KeyPairGenerator.getInstance(algorithm);

@@ -1,4 +1,4 @@
-/** Helpers for the tests of several modules; no part of the product. */
+/** Helpers for the tests of several modules; not part of the distribution. */
 @NullMarked
 package io.actd.testkit;
 

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PortsTest {
-    /** A second copy of the class shares nothing with the first but the machine, like the one in another JVM. */
+    /** A second copy of the class shares nothing with the first but the host, like the one in another JVM. */
     @Test
     void twoJvms_neverGetSamePort() throws Exception {
         var classes = Ports.class.getProtectionDomain().getCodeSource().getLocation();

@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks State Machine Safety (§5.4.3) over all members and their restarts: at the same applied index all members have the same
- * state, and a revision has the same changes on all members. It compares after each step, so it finds a difference where it
+ * Checks State Machine Safety (§5.4.3) across members and restarts: all members have the same state at the same applied
+ * index, and the same events at the same revision. It compares after each step, so it reports a divergence where it
  * begins.
  */
 public final class AppliedStateChecker {
     /**
-     * The parts of a member's state at an index that can be compared quickly.
+     * The parts of a member's state at an index that are cheap to compare.
      *
-     * @param tablesHash hash of leases, members and voters
+     * @param tablesHash the hash of leases, members and voters
      */
     record State(long term, long revision, long compactedRevision, int tablesHash) {
         static State of(StateMachine stateMachine) {
@@ -46,7 +46,7 @@ public final class AppliedStateChecker {
         this.onViolation = onViolation;
     }
 
-    /** Called after each step of the simulation. */
+    /** Checks all serving members; call after each step of the simulation. */
     public void afterStep() {
         for (var host : hosts) {
             var api = host.api();
@@ -69,8 +69,8 @@ public final class AppliedStateChecker {
     private void checkChanges(String name, MvccStore store, long from) {
         if (from > store.revision()) return;
         var page = store.history(from, store.revision(), key -> true, Integer.MAX_VALUE, Long.MAX_VALUE);
-        for (var checkRevision : page.revisions())
-            checkRevision(name, checkRevision.revision(), checkRevision.events().hashCode());
+        for (var revision : page.revisions())
+            checkRevision(name, revision.revision(), revision.events().hashCode());
     }
 
     void checkState(String name, long index, State state) {
@@ -84,6 +84,6 @@ public final class AppliedStateChecker {
         var other = changes.putIfAbsent(revision, new Observation<>(events, name));
         if (other != null && other.value() != events)
             onViolation.accept(
-                    "STATE_MACHINE_SAFETY revision " + revision + " of " + name + " is not that of " + other.member());
+                    "STATE_MACHINE_SAFETY revision " + revision + " of " + name + " differs from that of " + other.member());
     }
 }

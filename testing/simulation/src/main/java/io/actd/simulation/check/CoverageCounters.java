@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Counts events from the records of the clients. */
+/** Derives {@link CoverageEvent} counts from what the clients recorded. */
 public final class CoverageCounters {
     private final Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
     private final Set<Long> deletions = new HashSet<>();
 
     private CoverageCounters() {}
 
-    /** How often each kind of event occurred, without kinds that never did. */
+    /** Returns how often each kind of event occurred; kinds that never did are absent. */
     public static Map<CoverageEvent, Long> of(History history, List<LeaseHistory> leases) {
         var counters = new CoverageCounters();
         for (var event : history.log())

@@ -1,39 +1,39 @@
 package io.actd.simulation.check;
 
-/** An event that occurs in a simulation as a result of faults and requests. A scenario names the events that it must cause. */
+/** A situation that faults and requests can cause in a simulation. A scenario lists the events that it must cause. */
 public enum CoverageEvent {
     /** The leader changed. */
     LEADER_CHANGED,
-    /** Entries of a log were replaced by the leader's (§5.3). */
+    /** A follower's conflicting entries were replaced by the leader's (§5.3). */
     ENTRIES_REPLACED,
-    /** A store sent by the leader replaced a log (§7). */
+    /** A snapshot from the leader replaced a follower's log (§7). */
     SNAPSHOT_INSTALLED,
-    /** A write of unknown outcome: its answer was lost. */
+    /** A write has an unknown outcome, because its response was lost. */
     RESPONSE_LOST,
-    /** A linearizable read was answered. */
+    /** A linearizable read succeeded. */
     READ_SERVED,
-    /** A read from the asked member's own state was answered. */
+    /** A serializable read succeeded. */
     SERIALIZABLE_READ_SERVED,
-    /** A transaction was refused. */
+    /** A transaction was rejected. */
     TXN_REJECTED,
-    /** A requested compaction was done. */
+    /** A compaction request succeeded. */
     COMPACTED,
-    /** Compaction to a revision that deletes a key. */
+    /** The store was compacted to a revision that deletes a key. */
     COMPACTED_AT_TOMBSTONE,
     /** A watch was resumed after its connection had broken. */
     WATCH_RESUMED,
-    /** A watch began at a future revision. */
+    /** A watch started at a future revision. */
     WATCH_STARTED_IN_FUTURE,
-    /** A watch received changes from before its creation. */
+    /** A watch received events from before its creation. */
     WATCH_READ_HISTORY,
-    /** A watch was cancelled because changes that it had not yet received were compacted. */
+    /** A watch was cancelled because events that it had not yet received were compacted. */
     WATCH_COMPACTED,
     /** A watch received a progress notification. */
     PROGRESS_NOTIFIED,
     /** A lease was renewed. */
     LEASE_RENEWED,
-    /** A lease ended by itself. */
+    /** A lease expired. */
     LEASE_EXPIRED,
-    /** A lease was revoked by its holder. */
+    /** A lease was revoked by its client. */
     LEASE_REVOKED
 }

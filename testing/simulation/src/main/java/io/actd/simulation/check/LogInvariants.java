@@ -14,22 +14,24 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks Raft's promises about logs, by the entries that members write, recover, send and apply. */
+/** Checks Raft's log invariants against the entries that members write, recover, send and apply. */
 final class LogInvariants {
-    /** An entry with the id of the entry before it. So an equal entry means, by induction, an equal log up to there. */
+    /**
+     * An entry together with the id of its predecessor. By induction, equal fingerprints imply equal logs up to there.
+     */
     private record EntryFingerprint(EntryId previous, Entry.Type type, int payloadHash) {}
 
-    /** The log of one member over all its restarts. */
+    /** The log of one member across all its restarts. */
     private final class MemberLog implements ObservedJournal.Listener {
         final long member;
         WrittenLog durable = new WrittenLog();
         WrittenLog written = new WrittenLog();
 
-        /** The batch that {@link #written} has and {@link #durable} does not. */
+        /** The batch that is in {@link #written} but not yet in {@link #durable}. */
         @Nullable
         WalBatch inFlight;
 
-        /** The log that the member recovered at its start, until it first uses it. */
+        /** The log that the member recovered at startup, until it first uses it. */
         @Nullable
         WrittenLog recovered;
 
@@ -50,7 +52,10 @@ final class LogInvariants {
             checkMatching(recovered, batch);
         }
 
-        /** Continues from the recovered log. It may have any part of the batch that was being written before the restart. */
+        /**
+         * Continues from the recovered log, which may contain any part of the batch that was in flight before the
+         * restart.
+         */
         void resume() {
             resumed = true;
             var from = recovered == null ? new WrittenLog() : recovered;
@@ -73,7 +78,7 @@ final class LogInvariants {
             inFlight = batch;
         }
 
-        /** The hard state never goes back; otherwise a snapshot mark that was valid could become invalid (D17). */
+        /** The hard state never regresses; otherwise a valid snapshot record could become invalid (D17). */
         private void checkHardState(WalBatch batch) {
             var regression = written.describeRegression(batch.hardState());
             if (!regression.isEmpty())
@@ -85,7 +90,7 @@ final class LogInvariants {
             inFlight = null;
         }
 
-        /** A member applies only entries in its own log, so that a crash can not undo an answer to a client (D2). */
+        /** A member applies only entries of its own log, so that a crash cannot undo a response to a client (D2). */
         void onApplied(EntryId entry) {
             if (!resumed) resume();
             if (!written.covers(entry))
@@ -94,13 +99,13 @@ final class LogInvariants {
             else if (inFlight != null && inFlight.entries().stream().anyMatch(e -> e.id().equals(entry))) markDurable();
         }
 
-        /** A vote that was sent to others is on the voter's disk (§5.2). */
+        /** A vote that was sent to a peer is durable (§5.2). */
         void onVote(long term, long candidate) {
             if (!resumed) resume();
             if (written.hasVote(term, candidate) && !durable.hasVote(term, candidate)) markDurable();
         }
 
-        /** Acknowledged entries are on the member's disk (Figure 2). If one entry of a batch is durable, the whole batch is. */
+        /** Acknowledged entries are durable (Figure 2). If one entry of a batch is durable, the whole batch is. */
         void onAcknowledged(AppendEntriesResponse response) {
             if (!resumed) resume();
             if (reachesInFlightBatch(response.matchIndex())) {
@@ -122,7 +127,7 @@ final class LogInvariants {
     private final Consumer<String> onViolation;
     private final Map<EntryId, EntryFingerprint> fingerprints = new HashMap<>();
     private final Map<Long, MemberLog> logs = new HashMap<>();
-    private final TreeMap<Long, EntryId> committed = new TreeMap<>(); // the last, by the term in which it was applied
+    private final TreeMap<Long, EntryId> committed = new TreeMap<>(); // the last entry applied in each term
 
     private long replaced;
     private long installed;
@@ -139,28 +144,27 @@ final class LogInvariants {
         return log(member);
     }
 
-    /** The member has a new disk. */
+    /** Forgets the member's log. */
     void onDiskReplaced(long member) {
         logs.remove(member);
     }
 
-    /** A member starts again. */
     void onStart(long member) {
         log(member).onStart();
     }
 
-    /** A member in this term has applied the log up to this entry. */
+    /** Records that a member, while in {@code term}, has applied the log up to {@code entry}. */
     void onApplied(long member, long term, EntryId entry) {
         log(member).onApplied(entry);
         committed.merge(term, entry, (one, other) -> one.index() >= other.index() ? one : other);
     }
 
-    /** A member has sent its vote to others. */
+    /** Records that a member has sent its vote to a peer. */
     void onVote(long member, long term, long candidate) {
         log(member).onVote(term, candidate);
     }
 
-    /** Entries that a leader sends are in its log. */
+    /** Checks the entries that a leader sends, because they are in its log. */
     void onSent(AppendEntries append) {
         checkMatching(append.previous(), append.entries());
     }

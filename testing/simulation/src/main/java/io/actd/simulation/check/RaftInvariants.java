@@ -16,13 +16,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks Raft's promises over all members and their restarts. It uses the status of members after each step, all messages between
- * them, and the batches that they write to their logs ({@link LogInvariants}).
+ * Checks Raft's invariants across members and restarts. Its inputs are the status of each member after each step, all
+ * peer messages, and the batches that members write to their WAL ({@link LogInvariants}).
  */
 public final class RaftInvariants {
     private record Vote(long term, long voter) {}
 
-    /** The last status of a machine; null while it does not serve. */
+    /** The last observed state of a host; the status is null while it is not serving. */
     private static final class LastObserved {
         @Nullable
         RaftStatus status;
@@ -35,13 +35,17 @@ public final class RaftInvariants {
     private final Consumer<String> onViolation;
     private final Map<Long, Long> leaders = new TreeMap<>(); // by term
     private final Map<Vote, Long> votes = new HashMap<>();
-    private final Map<Long, Long> sentTerms = new HashMap<>(); // by member, over all restarts
-    private final Map<Long, Long> termsAtStart = new HashMap<>(); // the same at its last start
-    private final Map<Long, Long> maxCommitIndices = new HashMap<>(); // highest committed, by member, over all restarts
+    private final Map<Long, Long> sentTerms = new HashMap<>(); // by member, across restarts
+    private final Map<Long, Long> termsAtStart = new HashMap<>(); // the sent term as of the member's last start
+    private final Map<Long, Long> maxCommitIndices = new HashMap<>(); // by member, across restarts
     private final LogInvariants logs;
     private final Map<String, LastObserved> last = new HashMap<>();
 
-    /** @param onLeaderElected gets the member ID of every new leader */
+    /**
+     * Creates a checker for these hosts.
+     *
+     * @param onLeaderElected receives the member id of the leader of each new term
+     */
     public RaftInvariants(List<Host> hosts, LongConsumer onLeaderElected, Consumer<String> onViolation) {
         this.onLeaderElected = onLeaderElected;
         this.hosts = hosts;
@@ -49,7 +53,7 @@ public final class RaftInvariants {
         this.logs = new LogInvariants(onViolation);
     }
 
-    /** Called after each step of the simulation. */
+    /** Checks all hosts; call after each step of the simulation. */
     public void afterStep() {
         for (var host : hosts) {
             var api = host.api();
@@ -62,15 +66,15 @@ public final class RaftInvariants {
         }
     }
 
-    /** The machine does not serve. */
     void onNotServing(String name) {
         var observed = last.get(name);
         if (observed != null) observed.status = null;
     }
 
     /**
-     * The machine serves. A member that serves again has applied all entries that it knew as committed before the restart. Its
-     * disk may not have the last commit index, but the member waits for a new entry of its own, which follows them (R4).
+     * Checks a serving host. A member that serves again after a restart has applied all entries that it knew to be
+     * committed before. Its disk may lack the last commit index, but the member waits for a new entry of its own, which
+     * follows them (R4).
      */
     void onStatus(String name, long member, RaftStatus status, long applied, LongSupplier appliedTerm) {
         var observed = last.computeIfAbsent(name, any -> new LastObserved());
@@ -94,7 +98,9 @@ public final class RaftInvariants {
         if (status.isLeader()) checkLeader(status.term(), member);
     }
 
-    /** Election Safety (§5.2): there is at most one leader in a term. A member that sends messages as leader counts, too. */
+    /**
+     * Election Safety (§5.2): a term has at most one leader. A member that sends a leader's messages counts as leader.
+     */
     private void checkLeader(long term, long member) {
         var other = leaders.putIfAbsent(term, member);
         if (other == null) onLeaderElected.accept(member);
@@ -103,7 +109,7 @@ public final class RaftInvariants {
                     + Long.toHexString(member));
     }
 
-    /** Adds the number of leader changes, and the events in logs. */
+    /** Adds the number of leader changes, replaced entries and installed snapshots to {@code coverage}. */
     public void addTo(Map<CoverageEvent, Long> coverage) {
         coverage.put(CoverageEvent.LEADER_CHANGED, leaderChanges());
         logs.addTo(coverage);
@@ -119,13 +125,13 @@ public final class RaftInvariants {
         return changes;
     }
 
-    /** A member starts again. */
+    /** Records that a member starts or restarts. */
     public void onStart(long member) {
         termsAtStart.put(member, sentTerms.getOrDefault(member, 0L));
         logs.onStart(member);
     }
 
-    /** The member has a new disk, so its old votes and acknowledgements are lost. */
+    /** Records that a member has another disk, so that its earlier votes and acknowledgements no longer bind it. */
     public void onDiskReplaced(long member) {
         votes.keySet().removeIf(vote -> vote.voter() == member);
         sentTerms.remove(member);
@@ -133,14 +139,14 @@ public final class RaftInvariants {
         logs.onDiskReplaced(member);
     }
 
-    /** The reader that must get all batches which this member recovers and writes. */
+    /** Returns the listener that must receive all batches which this member recovers and writes. */
     public ObservedJournal.Listener walListener(long member) {
         return logs.listener(member);
     }
 
     /**
-     * After a restart a member's term is never lower than a term that it has sent to others (§5.1). Without a restart a message
-     * may have an older term, because it waited for the disk.
+     * After a restart, a member's term is never lower than a term that it has sent to a peer (§5.1). Without a restart,
+     * a message may carry an older term, because it waited for the disk.
      */
     private void checkTerm(long member, long term) {
         long before = termsAtStart.getOrDefault(member, 0L);
@@ -153,7 +159,7 @@ public final class RaftInvariants {
         sentTerms.merge(member, term, Math::max);
     }
 
-    /** Called for every message between members, when it is sent. */
+    /** Checks a peer message; call forevery message when it is sent. */
     public void onSent(PeerMessage message) {
         if (!(message instanceof PeerMessage.Raft raft)) return;
         switch (raft.message()) {
@@ -180,7 +186,7 @@ public final class RaftInvariants {
         }
     }
 
-    /** A member votes for one candidate in a term (§5.2), also after a restart, because its vote is on disk. */
+    /** A member votes for at most one candidate per term (§5.2), even across restarts, because its vote is durable. */
     private void checkVote(long voter, long term, long candidate) {
         logs.onVote(voter, term, candidate);
         var before = votes.putIfAbsent(new Vote(term, voter), candidate);

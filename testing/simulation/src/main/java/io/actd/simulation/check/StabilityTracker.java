@@ -2,7 +2,7 @@ package io.actd.simulation.check;
 
 import java.util.function.LongSupplier;
 
-/** Tells since when the cluster has been undisturbed, in virtual time: no fault, no start of a member, no new leader. */
+/** Tracks since when the cluster has been stable, in virtual time: no fault, no member start and no new leader. */
 public final class StabilityTracker {
     private final LongSupplier now;
     private int activeFaults;
@@ -13,33 +13,34 @@ public final class StabilityTracker {
         this.now = now;
     }
 
-    /** An event occurred from which the cluster may need time to recover. */
+    /** Records an event from which the cluster may need time to recover. */
     public void recordDisturbance() {
         since = now.getAsLong();
         faultFreeSince = since;
     }
 
-    /** Another member leads. This ends the calm, but does not count as a fault. */
+    /** Records a new leader. This ends the stable period, but does not count as a fault. */
     public void onLeaderElected() {
         since = now.getAsLong();
     }
 
-    /** A fault begins; it lasts until {@link #onFaultEnded}. */
+    /** Records the start of a fault that lasts until {@link #onFaultEnded}. */
     public void onFaultStarted() {
         activeFaults++;
     }
 
+    /** Records the end of one fault; the cluster may need time to recover from it. */
     public void onFaultEnded() {
         activeFaults--;
         recordDisturbance();
     }
 
-    /** The time since which the cluster has been calm; the present time if it is not. */
+    /** Returns the time since which the cluster has been stable; the current time while a fault is active. */
     public long stableSinceNanos() {
         return activeFaults > 0 ? now.getAsLong() : since;
     }
 
-    /** The time since which there was no fault and no start; changes of leader do not count. */
+    /** Like {@link #stableSinceNanos}, but ignores leader changes. */
     public long faultFreeSinceNanos() {
         return activeFaults > 0 ? now.getAsLong() : faultFreeSince;
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The ids of the entries in a log after some batches, and its hard state. */
+/** The entry ids and the hard state of a log after a sequence of WAL batches. */
 final class WrittenLog {
     private EntryId start = EntryId.ZERO;
     private final List<EntryId> entries = new ArrayList<>();
@@ -29,18 +29,18 @@ final class WrittenLog {
         return start.index() + entries.size();
     }
 
-    /** The entry at that index, which lies between the start and the end. */
+    /** Returns the entry at an index between the start and the last index. */
     EntryId at(long index) {
         return index == start.index() ? start : entries.get((int) (index - start.index() - 1));
     }
 
-    /** True if it holds this entry, or had it before its start. */
+    /** Returns whether the log contains this entry, or starts after it. */
     boolean covers(EntryId id) {
         return id.index() < start.index()
                 || (id.index() <= lastIndex() && at(id.index()).equals(id));
     }
 
-    /** Adds an entry, and removes all old entries from its index on. Entries up to the start are already in the store. */
+    /** Adds an entry, replacing all entries from its index on. Entries up to the start are already in the snapshot. */
     void add(EntryId id) {
         if (id.index() <= start.index()) return;
         if (id.index() > lastIndex() + 1) throw new IllegalStateException("a gap before " + id + " in " + this);
@@ -48,7 +48,7 @@ final class WrittenLog {
         entries.add(id);
     }
 
-    /** Adds the hard state and the mark of a batch, after its entries. */
+    /** Applies the hard state and the snapshot metadata of a batch; call after adding its entries. */
     void addMetadata(WalBatch batch) {
         if (batch.hardState() != null) hardState = batch.hardState();
         var snapshot = newStart(batch);
@@ -66,7 +66,7 @@ final class WrittenLog {
         return newStart(batch) != null;
     }
 
-    /** The mark of the batch if this log lacks the entry at the mark, so that the log restarts there (§7). */
+    /** Returns the batch's snapshot position if this log lacks that entry, so that the log restarts there (§7). */
     private @Nullable EntryId newStart(WalBatch batch) {
         var snapshot = batch.snapshot();
         return snapshot == null || covers(snapshot.id()) ? null : snapshot.id();
@@ -76,7 +76,7 @@ final class WrittenLog {
         return hardState.currentTerm() == term && hardState.votedFor() == candidate;
     }
 
-    /** A description if {@code next} would set the hard state back; empty if not, or if {@code next} is null. */
+    /** Describes how {@code next} would set the hard state back; empty if it would not, or is null. */
     String describeRegression(@Nullable HardState next) {
         if (next == null) return "";
         boolean regresses = isBehind(next, hardState) || next.commitIndex() < hardState.commitIndex();
@@ -84,9 +84,9 @@ final class WrittenLog {
     }
 
     /**
-     * A description of the entries or hard state that a restart has lost; empty if nothing is lost.
+     * Describes the entries or hard state that a restart has lost; empty if nothing is lost.
      *
-     * @param recovered the log that was read at the start
+     * @param recovered the log that was read at startup
      * @param inFlight the last batch, which may have been written completely, partly or not at all
      */
     String describeLoss(WrittenLog recovered, @Nullable WalBatch inFlight) {
@@ -114,6 +114,6 @@ final class WrittenLog {
 
     @Override
     public String toString() {
-        return "log behind " + start + " up to " + at(lastIndex()) + " with " + hardState;
+        return "log after " + start + " up to " + at(lastIndex()) + " with " + hardState;
     }
 }

@@ -1,4 +1,4 @@
-/** Checks the inner state of the cluster at every step, independently of the clients. */
+/** Checks the internal state of the cluster after every step, independently of the clients. */
 @NullMarked
 package io.actd.simulation.check;
 

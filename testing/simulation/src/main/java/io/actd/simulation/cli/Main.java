@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "testing/simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = {"Runs a cluster under clients and faults by seed, and checks all that was seen."})
+        description = {"Simulates a cluster with clients and faults from a seed, and checks its invariants."})
 public final class Main implements Callable<Integer> {
     private static final int SEEDS_PER_SUBSET = 4;
     private static final long PROGRESS_INTERVAL_NANOS = 10_000_000_000L;
@@ -37,10 +37,10 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "the seed, or the first of many (default: ${DEFAULT-VALUE})")
+            description = "the seed, or the first seed with --seeds (default: ${DEFAULT-VALUE})")
     private long seed = 1;
 
-    @Option(names = "--seeds", paramLabel = "COUNT", description = "runs so many seeds")
+    @Option(names = "--seeds", paramLabel = "COUNT", description = "runs this number of consecutive seeds")
     private int seeds;
 
     @Option(
@@ -49,7 +49,7 @@ public final class Main implements Callable<Integer> {
             description = "size of the cluster; by default the seed chooses 1, 3 or 5")
     private int members;
 
-    @Option(names = "--threads", paramLabel = "T", description = "seeds that run at a time (default: ${DEFAULT-VALUE})")
+    @Option(names = "--threads", paramLabel = "T", description = "number of seeds that run in parallel (default: ${DEFAULT-VALUE})")
     private int threads = 1;
 
     @Option(
@@ -59,10 +59,10 @@ public final class Main implements Callable<Integer> {
                     "runs one scenario of docs/design/track-record.md (D1, R1, W1...) instead of a mix of all faults")
     private @Nullable Scenario scenario;
 
-    @Option(names = "--scenarios", description = "runs all scenarios with a few seeds, and prints what occurred")
+    @Option(names = "--scenarios", description = "runs all scenarios with a few seeds, and prints the events that they reached")
     private boolean scenarios;
 
-    @Option(names = "--trace", description = "prints what happens")
+    @Option(names = "--trace", description = "prints the trace")
     private boolean trace;
 
     @Option(names = "--twice", description = "runs each seed twice and compares the traces")
@@ -70,20 +70,20 @@ public final class Main implements Callable<Integer> {
 
     @Option(
             names = "--shrink",
-            description = "of a failing seed: leaves out faults, clients and time as long as it still fails")
+            description = "removes faults, clients and time from a failing seed as long as it still fails")
     private boolean shrink;
 
     @Option(
             names = "--no-shrink",
-            description = "of many seeds: does not shrink the first that fails, which takes up to 200 runs")
+            description = "with --seeds: does not shrink the first failure, which takes up to 200 runs")
     private boolean noShrink;
 
-    @Option(names = "--lying-disks", description = "with disks that do not sync: most seeds must fail")
+    @Option(names = "--lying-disks", description = "injects disks that ignore syncs; most seeds must fail")
     private boolean lyingDisks;
 
     @Option(
             names = "--no-identities",
-            description = "with members that go on with an empty disk, as in etcd: some seeds must fail")
+            description = "lets members keep their id on an empty disk, as in etcd; some seeds must fail")
     private boolean noIdentities;
 
     private @Nullable List<Integer> faults;
@@ -91,7 +91,7 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--faults",
             paramLabel = "3,7|none",
-            description = "printed by --shrink: the faults of the plan that stay")
+            description = "printed by --shrink: the indices of the faults to keep")
     void faults(String numbers) {
         faults = numbers.equals("none")
                 ? List.of()
@@ -105,7 +105,7 @@ public final class Main implements Callable<Integer> {
     private long loadMillis;
 
     @Option(
-            names = "--draw",
+            names = "--run-seed",
             paramLabel = "R",
             description = "printed by --shrink: another seed for the random choices during the run")
     private @Nullable Long runSeed;
@@ -114,7 +114,7 @@ public final class Main implements Callable<Integer> {
 
     private Main() {}
 
-    /** Exits with 1 if a promise was broken. */
+    /** Runs the command; exits with status 1 if an invariant was violated. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Main())
                 .registerConverter(Scenario.class, Scenarios::named)
@@ -150,7 +150,7 @@ public final class Main implements Callable<Integer> {
         System.out.println(summary.summary((System.nanoTime() - startNanos) / 1e9));
         System.out.println(summary.recoveryTimes());
         System.out.println("faults that took effect: " + summary.faultsByKind());
-        System.out.println("deaths at failpoints: " + summary.crashes());
+        System.out.println("crashes at failpoints: " + summary.crashes());
         return summary.failures().isEmpty();
     }
 
@@ -160,7 +160,7 @@ public final class Main implements Callable<Integer> {
             var result = ScenarioResult.of(each, SEEDS_PER_SCENARIO);
             System.out.println(result.summary());
             result.failures().forEach(System.out::println);
-            result.unmetRequirements().forEach(missing -> System.out.println("  came about too seldom: " + missing));
+            result.unmetRequirements().forEach(missing -> System.out.println("  occurred too rarely: " + missing));
             ok &= result.failures().isEmpty() && result.unmetRequirements().isEmpty();
         }
         return ok;
@@ -193,7 +193,7 @@ public final class Main implements Callable<Integer> {
         print(report);
         if (!twice) return report.ok();
         boolean same = Simulation.run(reduced).hash() == report.hash();
-        System.out.println(same ? "the second run came to the same" : "NOT_DETERMINISTIC");
+        System.out.println(same ? "the second run produced the same trace" : "NOT_DETERMINISTIC");
         return report.ok() && same;
     }
 
@@ -207,7 +207,7 @@ public final class Main implements Callable<Integer> {
 
     private void print(Report report) {
         System.out.printf(
-                "seed %d: hash %016x, %.1f s, %d steps, %d operations (%d answered), revision %d, faults %s%n",
+                "seed %d: hash %016x, %.1f s, %d steps, %d operations (%d succeeded), revision %d, faults %s%n",
                 seed,
                 report.hash(),
                 report.virtualNanos() / 1e9,
@@ -217,6 +217,6 @@ public final class Main implements Callable<Integer> {
                 report.revision(),
                 report.faults());
         for (var violation : report.violations()) System.out.println("  VIOLATION " + violation);
-        if (!report.ok()) System.out.println("  replay with --trace, make it smaller with --shrink");
+        if (!report.ok()) System.out.println("  replay with --trace, minimize with --shrink");
     }
 }

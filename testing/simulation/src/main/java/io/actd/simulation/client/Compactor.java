@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
-/** Compacts the store from time to time, but never revisions that the recording watch has not seen. */
+/** Compacts the store at random intervals, but never beyond the revision that the recording watch has seen. */
 public final class Compactor {
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
@@ -21,7 +21,11 @@ public final class Compactor {
     private boolean inFlight;
     private boolean stopped;
 
-    /** @param everyNanos longest time between two compactions */
+    /**
+     * Creates a stopped compactor.
+     *
+     * @param everyNanos the maximum time between two compactions
+     */
     public Compactor(
             List<Host> hosts,
             Recorder recorder,
@@ -38,15 +42,17 @@ public final class Compactor {
         this.rpc = SimulatedRpc.of("comp", queue, random.split());
     }
 
+    /** Schedules the next compaction. */
     public void start() {
         rpc.process().after(random.nextLong(everyNanos), "compact", this::compact);
     }
 
+    /** Sends no more requests. */
     public void stop() {
         stopped = true;
     }
 
-    /** True if it is not waiting for an answer. */
+    /** Returns whether no call is in flight. */
     public boolean isIdle() {
         return !inFlight;
     }

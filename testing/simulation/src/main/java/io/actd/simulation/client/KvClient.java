@@ -7,14 +7,16 @@ import io.actd.testkit.check.Operation;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Sends one request after another to a member; after a failure it changes to another member. It repeats no request. */
+/**
+ * Sends one request at a time to a member, and switches to a random member after a failure. It never retries a request.
+ */
 public final class KvClient {
     /**
-     * How busy a client is.
+     * The request rate of a client.
      *
-     * @param thinkNanos longest time between an answer and the next request
-     * @param burst the most requests before a pause
-     * @param pauseNanos longest pause
+     * @param thinkNanos the maximum time between a response and the next request
+     * @param burst the maximum number of requests before a pause
+     * @param pauseNanos the maximum pause
      */
     public record Pacing(long thinkNanos, int burst, long pauseNanos) {}
 
@@ -55,7 +57,7 @@ public final class KvClient {
         this.server = random.nextInt(hosts.size());
     }
 
-    /** Begins. */
+    /** Schedules the next request. */
     public void start() {
         boolean pauses = remainingInBurst-- <= 0;
         if (pauses) remainingInBurst = random.nextInt(pacing.burst());
@@ -68,7 +70,7 @@ public final class KvClient {
         stopped = true;
     }
 
-    /** True if it is not waiting for an answer. */
+    /** Returns whether no call is in flight. */
     public boolean isIdle() {
         return !inFlight;
     }

@@ -21,15 +21,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one lease after the other. It grants a lease and attaches its own key to it, sometimes also a key that others use. It
- * keeps the lease alive for a while, then revokes it or waits until it has expired.
+ * Holds one lease at a time. It grants a lease and attaches a private key to it, sometimes also a shared key. It keeps
+ * the lease alive for a while, then revokes it or waits for it to expire.
  */
 public final class LeaseClient {
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
     private static final long THINK_NANOS = 2_000_000_000L;
     private static final long RETRY_NANOS = 100_000_000L;
     private static final long POLL_NANOS = 600_000_000L;
-    /** A member may repeat a keep-alive to the leader for the time T (spec OP-61). */
+    /** A member may retry a keep-alive at the leader for the time T (spec OP-61). */
     private static final long MAX_KEEP_ALIVE_DELAY_NANOS = 7_000_000_000L;
 
     private static final int MAX_RENEWALS = 6;
@@ -37,8 +37,8 @@ public final class LeaseClient {
     /**
      * The parts of the simulation that all lease clients share.
      *
-     * @param stableSince time since which the same leader has led without faults
-     * @param onViolation gets broken promises
+     * @param stableSince supplies the time since which the same leader has led without faults
+     * @param onViolation receives violated invariants
      */
     public record Context(
             List<Host> hosts,
@@ -47,7 +47,11 @@ public final class LeaseClient {
             LeaseResponseChecker.Limits limits,
             LongSupplier stableSince,
             Consumer<String> onViolation) {
-        /** @param drift largest error of clocks, e.g. 0.01 for one percent */
+        /**
+         * Creates a context with the limits that follow from these settings.
+         *
+         * @param drift the maximum clock drift, e.g. 0.01 for one percent
+         */
         public static Context of(
                 List<Host> hosts,
                 Recorder recorder,
@@ -71,7 +75,11 @@ public final class LeaseClient {
     private boolean stopped;
     private @Nullable LeaseResponseChecker current;
 
-    /** @param clientId distinguishes its operations and keys from those of other clients */
+    /**
+     * Creates a stopped client.
+     *
+     * @param clientId distinguishes its operations and keys from those of other clients
+     */
     public LeaseClient(int clientId, Context context, SplittableRandom random) {
         this.clientId = clientId;
         this.context = context;
@@ -79,17 +87,17 @@ public final class LeaseClient {
         this.rpc = SimulatedRpc.of("l" + clientId, context.queue(), random.split());
     }
 
-    /** Begins. */
+    /** Schedules the next grant. */
     public void start() {
         after(random.nextLong(THINK_NANOS), this::grant);
     }
 
-    /** Grants no further lease, and gives up the present one. */
+    /** Grants no further lease, and releases the current one. */
     public void stop() {
         stopped = true;
     }
 
-    /** True if it holds no lease. */
+    /** Returns whether it holds no lease. */
     public boolean isIdle() {
         return current == null;
     }
@@ -98,7 +106,7 @@ public final class LeaseClient {
         rpc.process().after(nanos, "lease", next);
     }
 
-    /** Calls a random member; {@code onResult} also gets the times of the call and the answer. */
+    /** Calls a random member; {@code onResult} also receives the call and return times. */
     private void send(Message request, TimedCallback onResult) {
         var host = context.hosts().get(random.nextInt(context.hosts().size()));
         long call = context.queue().now();
@@ -117,7 +125,7 @@ public final class LeaseClient {
         if (!violation.isEmpty()) context.onViolation().accept(violation);
     }
 
-    // ---- getting one
+    // ---- granting
 
     private void grant() {
         if (stopped) return;
@@ -126,11 +134,11 @@ public final class LeaseClient {
         long ttlSeconds = random.nextInt(4) == 0 ? 20 + random.nextInt(41) : random.nextInt(6);
         var request =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
-        send(request, (result, call, finishLease) -> {
+        send(request, (result, call, returnNanos) -> {
             if (result instanceof CallResult.Success success
                     && success.response() instanceof LeaseGrantResponse response) {
                 var key = "lease/" + clientId + "." + granted;
-                var lease = new LeaseResponseChecker(id, key, response.getTTL(), context.limits(), call, finishLease);
+                var lease = new LeaseResponseChecker(id, key, response.getTTL(), context.limits(), call, returnNanos);
                 context.recorder().recordExpirable(id);
                 current = lease;
                 renewalsLeft = random.nextInt(MAX_RENEWALS + 1);
@@ -155,8 +163,8 @@ public final class LeaseClient {
                         "l" + clientId + "." + granted + " " + key + (lease.isGone() ? " late" : "")))
                 .setLease(lease.id())
                 .build();
-        send(request, (result, call, finishLease) -> {
-            if (isNotFound(result)) report(lease.checkGone(finishLease));
+        send(request, (result, call, returnNanos) -> {
+            if (isNotFound(result)) report(lease.checkGone(returnNanos));
             next.run();
         });
     }
@@ -173,7 +181,7 @@ public final class LeaseClient {
         return result instanceof CallResult.Failure failure && failure.error().code() == 5;
     }
 
-    // ---- keeping it
+    // ---- renewing
 
     private void hold(LeaseResponseChecker lease) {
         if (lease.isGone()) checkStaysGone(lease);
@@ -189,16 +197,16 @@ public final class LeaseClient {
 
     private void keepAlive(LeaseResponseChecker lease, Runnable next) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build();
-        send(request, (result, call, finishLease) -> {
+        send(request, (result, call, returnNanos) -> {
             if (result instanceof CallResult.Success success
                     && success.response() instanceof LeaseKeepAliveResponse response)
-                report(response.getTTL() > 0 ? lease.checkRenewed(call, finishLease) : lease.checkGone(finishLease));
+                report(response.getTTL() > 0 ? lease.checkRenewed(call, returnNanos) : lease.checkGone(returnNanos));
             else lease.onRenewalAttempt(call + MAX_KEEP_ALIVE_DELAY_NANOS);
             after(random.nextLong(RETRY_NANOS), next);
         });
     }
 
-    // ---- letting it go
+    // ---- releasing
 
     private void release(LeaseResponseChecker lease) {
         boolean hurries = stopped && hasLongTtl(lease);
@@ -207,9 +215,9 @@ public final class LeaseClient {
             return;
         }
         lease.onRevokeSent();
-        send(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), (result, call, finishLease) -> {
+        send(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), (result, call, returnNanos) -> {
             if (result instanceof CallResult.Success || isNotFound(result)) {
-                report(lease.checkGone(finishLease));
+                report(lease.checkGone(returnNanos));
                 checkStaysGone(lease);
             } else if (hasLongTtl(lease)) {
                 after(random.nextLong(RETRY_NANOS), () -> release(lease));
@@ -229,12 +237,12 @@ public final class LeaseClient {
                 }));
     }
 
-    /** Whether its life is too long to wait for at the end of the simulation. */
+    /** Returns whether the TTL is too long to wait for at the end of the simulation. */
     private static boolean hasLongTtl(LeaseResponseChecker lease) {
         return lease.ttlNanos() > 10_000_000_000L;
     }
 
-    /** Asks for the lease's remaining life or for its key. A missing key means nothing, because it may never have been put. */
+    /** Requests the lease's remaining TTL or its key. A missing key proves nothing, because its put may have failed. */
     private void poll(LeaseResponseChecker lease, Runnable next) {
         boolean timeToLive = random.nextBoolean();
         Message request = timeToLive
@@ -242,21 +250,21 @@ public final class LeaseClient {
                 : RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(lease.key()))
                         .build();
-        send(request, (result, call, finishLease) -> {
+        send(request, (result, call, returnNanos) -> {
             if (result instanceof CallResult.Success success)
-                checkResponse(lease, success.response(), call, finishLease);
+                checkResponse(lease, success.response(), call, returnNanos);
             next.run();
         });
     }
 
-    private void checkResponse(LeaseResponseChecker lease, Message response, long call, long finishLease) {
+    private void checkResponse(LeaseResponseChecker lease, Message response, long call, long returnNanos) {
         long stableSince = context.stableSince().getAsLong();
         if (response instanceof LeaseTimeToLiveResponse ttl) {
             if (ttl.getTTL() < 0) {
-                report(lease.checkGone(finishLease));
+                report(lease.checkGone(returnNanos));
             } else {
                 report(lease.checkAlive(call, stableSince));
-                report(lease.checkRemainingTtl(ttl.getTTL(), call, finishLease, stableSince));
+                report(lease.checkRemainingTtl(ttl.getTTL(), call, returnNanos, stableSince));
             }
         } else if (response instanceof RangeResponse range && range.getCount() > 0) {
             report(lease.checkAlive(call, stableSince));

@@ -6,28 +6,32 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks all answers about a lease against what its holder already knows. Times are in true nanoseconds. */
+/**
+ * Checks each response about a lease against what its client already knows. Times are in nanoseconds of the
+ * simulation's clock, which does not drift.
+ */
 final class LeaseResponseChecker {
     private static final long SECOND = 1_000_000_000L;
 
     /**
-     * The largest allowed deviations.
+     * The tolerances of the checks.
      *
-     * @param fastestClock seconds that the fastest clock counts in a true second
-     * @param slowestClock seconds that the slowest clock counts in a true second
-     * @param electionTimeoutNanos time that a change of leader adds to a lease's life (spec L-6)
-     * @param checkpointNanos time between two checkpoints of the remaining life (spec L-7)
+     * @param fastestClock the rate of the fastest member clock; 1 is exact
+     * @param slowestClock the rate of the slowest member clock
+     * @param electionTimeoutNanos the time that a leader change adds to the remaining TTL (spec L-6)
+     * @param checkpointNanos the interval between two checkpoints of the remaining TTL (spec L-7)
      */
     record Limits(double fastestClock, double slowestClock, long electionTimeoutNanos, long checkpointNanos) {
         /**
-         * By how much the recorded life may exceed the life that a settled leader tells. The leader records only at intervals,
-         * does not record a life that ends before the next checkpoint, rounds up, and its commands take a moment.
+         * Returns by how much the checkpointed TTL may exceed the TTL that a stable leader reports. The leader
+         * checkpoints only at intervals, skips leases that expire before the next checkpoint, and rounds up; its
+         * proposals take time to commit.
          */
         long checkpointLagNanos() {
             return 2 * checkpointNanos + TICK_NANOS + SECOND + COMMIT_DELAY_NANOS;
         }
 
-        /** After this undisturbed time a leader has recorded the remaining life of each lease. */
+        /** Returns the stable time after which a leader has checkpointed the remaining TTL of every lease. */
         long settledNanos() {
             return 2 * checkpointNanos + 2 * TICK_NANOS;
         }
@@ -37,10 +41,10 @@ final class LeaseResponseChecker {
     private static final long TICK_NANOS = 500_000_000L;
     private static final long COMMIT_DELAY_NANOS = 500_000_000L;
 
-    /** An answer with the remaining life. */
+    /** A TimeToLive response. */
     private record TtlSample(long seconds, long callNanos, long returnNanos) {}
 
-    /** The longest life that any later answer may tell, unless the lease is renewed. */
+    /** The maximum remaining TTL that any later response may report, unless the lease is renewed. */
     private record Bound(long remainingNanos, long sinceNanos) {}
 
     private final long id;
@@ -49,10 +53,10 @@ final class LeaseResponseChecker {
     private final Limits limits;
     private final List<Renewal> renewals = new ArrayList<>();
     private long lastTriedNanos;
-    private @Nullable TtlSample lastSample; // the last one since it was renewed
-    private @Nullable Bound bound; // the lowest since it was renewed
+    private @Nullable TtlSample lastSample; // since the last renewal
+    private @Nullable Bound bound; // the lowest since the last renewal
     private boolean revoked;
-    private long goneNanos = LeaseHistory.NEVER; // when an answer first said so
+    private long goneNanos = LeaseHistory.NEVER; // when a response first reported it
 
     LeaseResponseChecker(long id, String key, long ttlSeconds, Limits limits, long callNanos, long returnNanos) {
         this.id = id;
@@ -80,12 +84,12 @@ final class LeaseResponseChecker {
         return goneNanos != LeaseHistory.NEVER;
     }
 
-    /** The client revokes the lease: from now on it may be gone at any time. */
+    /** Records that the client revokes the lease: from now on it may be gone at any time. */
     void onRevokeSent() {
         revoked = true;
     }
 
-    /** A keep-alive has renewed the lease. Returns the broken promise; empty if there is none. */
+    /** Checks a successful keep-alive. Returns the violation; empty if there is none. */
     String checkRenewed(long callNanos, long returnNanos) {
         if (isGone()) return "LEASE_STAYS_GONE renewed at " + returnNanos + ": " + this;
         renewals.add(new Renewal(callNanos, returnNanos));
@@ -93,14 +97,14 @@ final class LeaseResponseChecker {
         return "";
     }
 
-    /** A keep-alive of unknown outcome may have renewed the lease until that time. */
+    /** Records a keep-alive that may have renewed the lease at any time up to {@code untilNanos}. */
     void onRenewalAttempt(long untilNanos) {
         lastTriedNanos = Math.max(lastTriedNanos, untilNanos);
         lastSample = null;
         bound = null;
     }
 
-    /** An answer said that the lease is gone. Returns the broken promise; empty if there is none (spec L-2). */
+    /** Checks a response that reports the lease as gone. Returns the violation; empty if there is none (spec L-2). */
     String checkGone(long returnNanos) {
         goneNanos = Math.min(goneNanos, returnNanos);
         boolean early = !revoked && returnNanos < lastRenewal().callNanos() + ttlNanos / limits.fastestClock();
@@ -108,14 +112,14 @@ final class LeaseResponseChecker {
     }
 
     /**
-     * An answer said that the lease is alive. Returns the broken promise; empty if there is none (spec L-5, L-6).
+     * Checks a response that reports the lease as alive. Returns the violation; empty if there is none (spec L-5, L-6).
      *
-     * @param stableSince time since which the same leader has led without faults
+     * @param stableSince the time since which the same leader has led without faults
      */
     String checkAlive(long callNanos, long stableSince) {
         if (isGone()) return "LEASE_STAYS_GONE alive at " + callNanos + ": " + this;
         boolean late = callNanos > latestExpiryNanos(stableSince);
-        return late ? "LEASE_NOT_LATE alive at " + callNanos + ", calm since " + stableSince + ": " + this : "";
+        return late ? "LEASE_NOT_LATE alive at " + callNanos + ", stable since " + stableSince + ": " + this : "";
     }
 
     private double latestExpiryNanos(long stableSince) {
@@ -129,9 +133,9 @@ final class LeaseResponseChecker {
     }
 
     /**
-     * An answer told the remaining life. Returns the broken promise; empty if there is none (spec L-7, L-16).
+     * Checks a reported remaining TTL. Returns the violation; empty if there is none (spec L-7, L-16).
      *
-     * @param stableSince as above
+     * @param stableSince the time since which the same leader has led without faults
      */
     String checkRemainingTtl(long seconds, long callNanos, long returnNanos, long stableSince) {
         var sample = new TtlSample(seconds, callNanos, returnNanos);
@@ -147,14 +151,14 @@ final class LeaseResponseChecker {
         return "";
     }
 
-    /** Whether the remaining life has not fallen as it should since the same leader's last answer. */
+    /** Returns whether the remaining TTL has decreased too little since the same leader's last response. */
     private boolean isTtlStuck(TtlSample sample, long stableSince) {
         if (lastSample == null || lastSample.callNanos() < stableSince || sample.seconds() == 0) return false;
         double elapsedNanos = (sample.callNanos() - lastSample.returnNanos()) * limits.slowestClock();
         return (sample.seconds() - lastSample.seconds() - 1) * SECOND + elapsedNanos > COMMIT_DELAY_NANOS;
     }
 
-    /** Lowers the bound: a later leader may give at most the life that is recorded now, plus an election timeout. */
+    /** A later leader may grant at most the TTL that is checkpointed now, plus an election timeout. */
     private void lowerBound(TtlSample sample) {
         long maxNanos = (sample.seconds() + 1) * SECOND + limits.checkpointLagNanos() + limits.electionTimeoutNanos();
         if (bound == null || maxNanos < bound.remainingNanos()) bound = new Bound(maxNanos, sample.returnNanos());

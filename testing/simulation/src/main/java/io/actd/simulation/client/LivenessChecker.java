@@ -7,16 +7,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Checks that calls are answered and that leaders stay. Both must hold when the cluster had no fault for a while, and in an
- * undisturbed majority after it has had time to recover from the faults of the others.
+ * Checks that calls are served and that the leader does not change. Both must hold once the cluster has had no fault
+ * for a while, and within a healthy majority once it has had time to adapt to the faults of the minority.
  */
 public final class LivenessChecker {
-    /** The longest time in some hundred seeds was three seconds, for an election or a start. */
+    /** The maximum observed over several hundred seeds was three seconds, for an election or a start. */
     static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(8);
 
     /**
-     * The time that a majority may need: a leader may have to notice that it is cut off, the others that it is silent, with
-     * inexact clocks, and votes may split. The longest observed time is shorter.
+     * The time that a majority may need to recover: the leader may have to notice that it is partitioned, its peers
+     * that it is silent, all with drifting clocks, and votes may split. The observed maximum is lower.
      */
     public static final Duration MAJORITY_RECOVERY_TIMEOUT = Duration.ofSeconds(8);
 
@@ -30,8 +30,10 @@ public final class LivenessChecker {
     private long leader;
 
     /**
-     * @param stableSince time since which there was no fault and no start; changes of leader do not count
-     * @param onViolation gets broken promises
+     * Creates a checker.
+     *
+     * @param stableSince supplies the time of the last fault or start; leader changes do not count
+     * @param onViolation receives violated invariants
      */
     public LivenessChecker(LongSupplier now, LongSupplier stableSince, List<Host> hosts, Consumer<String> onViolation) {
         this.now = now;
@@ -40,21 +42,23 @@ public final class LivenessChecker {
         this.onViolation = onViolation;
     }
 
-    /** From now on these members have no faults and can reach each other, until {@link #endMajorityCheck}. */
+    /** Declares that these members have no faults and can reach each other, until {@link #endMajorityCheck}. */
     public void beginMajorityCheck(List<Host> members) {
         majority = List.copyOf(members);
         majoritySince = now.getAsLong();
         lastFailedCallNanos = majoritySince;
     }
 
-    /** This member starts, has ended, or is about to end: a majority with it needs time to recover again. */
+    /**
+     * Records that a member starts, has exited or is about to exit: a majority that includes it needs time to recover.
+     */
     public void recordDisturbance(Host host) {
         if (majority.contains(host)) majoritySince = now.getAsLong();
     }
 
     /**
-     * The process of this member has exited. A member outside the majority may lead, for example until its disk is full: the majority
-     * then needs time for an election.
+     * Records the exit of a member's process. A member outside the majority may be the leader, for example until its
+     * disk is full; the majority then needs time for an election.
      */
     public void onProcessExit(Host host) {
         if (host.memberId() != leader) return;
@@ -62,33 +66,33 @@ public final class LivenessChecker {
         majoritySince = now.getAsLong();
     }
 
-    /** Ends the majority; returns the time until all calls to it were answered, 0 if none failed. */
+    /** Ends the majority check. Returns the nanoseconds until the majority served all calls; 0 if no call failed. */
     public long endMajorityCheck() {
         long neededNanos = Math.max(0, lastFailedCallNanos - majorityFaultFreeSinceNanos());
         majority = List.of();
         return neededNanos;
     }
 
-    /** Another member leads than before. */
+    /** Checks that an election is justified by a recent fault. */
     public void onLeaderElected(long member) {
         leader = member;
         long at = now.getAsLong();
         if (hasRecovered(at))
-            onViolation.accept("LEADER_STAYS another leads, nothing was done since " + faultFreeSinceNanos());
+            onViolation.accept("LEADER_STAYS new leader, but no fault since " + faultFreeSinceNanos());
         if (hasMajorityRecovered(at))
-            onViolation.accept("LEADER_STAYS another leads, nothing changed since " + majorityFaultFreeSinceNanos());
+            onViolation.accept("LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
     }
 
-    /** A call has ended. */
+    /** Checks that a call without a definite outcome is justified by a recent fault. */
     void onCallCompleted(Host host, long callNanos, CallResult result) {
         if (Recorder.isKnown(result) || !host.isInService()) return;
-        var call = host.name() + " asked at " + callNanos + ": " + result;
+        var call = host.name() + " called at " + callNanos + ": " + result;
         if (hasRecovered(callNanos))
-            onViolation.accept("ANSWERS_IN_CALM " + call + ", nothing was done since " + faultFreeSinceNanos());
+            onViolation.accept("AVAILABLE_WITHOUT_FAULTS " + call + ", but no fault since " + faultFreeSinceNanos());
         if (!majority.contains(host)) return;
         lastFailedCallNanos = Math.max(lastFailedCallNanos, callNanos);
         if (hasMajorityRecovered(callNanos))
-            onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", left alone since " + majorityFaultFreeSinceNanos());
+            onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", but the majority is healthy since " + majorityFaultFreeSinceNanos());
     }
 
     private boolean hasRecovered(long atNanos) {

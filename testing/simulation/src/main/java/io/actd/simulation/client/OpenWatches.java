@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The watches of one stream. It finds the watch of each answer, and checks the answer. Answers come in order, so at each answer
- * it is known which creation the member answers next, and which ids are in use.
+ * The watches of one stream. Routes each response to its watch and checks it. Responses arrive in order, so it is
+ * always known which create request the member responds to next, and which ids are in use.
  */
 final class OpenWatches {
-    /** Lets the member choose an id (spec W-4). */
+    /** Lets the member assign an id (spec W-4). */
     static final long ANY_ID = 0;
 
-    /** The id of answers that concern no watch or all watches (spec W-8, W-23). */
+    /** The id of responses that concern no watch or all watches (spec W-8, W-23). */
     private static final long NO_ID = -1;
 
     private record PendingCreate(WatchState watch, long id) {}
@@ -45,53 +45,53 @@ final class OpenWatches {
                 .build();
     }
 
-    /** The ids in use, the oldest first. */
+    /** Returns the ids in use, oldest first. */
     List<Long> ids() {
         return List.copyOf(open.keySet());
     }
 
-    /** The watches that were refused or cancelled since the last call; their client may create them again. */
+    /** Returns the watches that were rejected or cancelled since the last call; the client may recreate them. */
     List<WatchState> drainClosed() {
         var taken = closed;
         closed = new ArrayList<>();
         return taken;
     }
 
-    /** Gives an answer to its watches. Returns the broken promise; empty if there is none. */
+    /** Delivers a response to its watches. Returns the violation; empty if there is none. */
     String onResponse(WatchResponse response) {
         if (response.getCreated()) return onCreated(response);
         if (response.getWatchId() == NO_ID) return onProgress(response);
         var watch = open.get(response.getWatchId());
-        if (watch == null) return "WATCH_OWN_ANSWERS nobody has this id: " + response;
+        if (watch == null) return "WATCH_KNOWN_ID no watch has this id: " + response;
         if (!response.getCanceled()) return watch.onResponse(response);
         open.remove(response.getWatchId());
         closed.add(watch);
         boolean unrequested = response.getCompactRevision() == 0 && !cancelled.remove((Long) response.getWatchId());
-        if (unrequested) return "WATCH_GOES_ON nobody cancelled it: " + response;
+        if (unrequested) return "WATCH_GOES_ON unrequested cancellation: " + response;
         return watch.onResponse(response);
     }
 
-    /** Checks the answer to a creation (spec W-2, W-4, W-8). */
+    /** Checks the response to a create request (spec W-2, W-4, W-8). */
     private String onCreated(WatchResponse response) {
         var next = pendingCreates.poll();
-        if (next == null) return "WATCH_ONE_CREATION nobody asked for it: " + response;
+        if (next == null) return "WATCH_ONE_CREATION no create request is pending: " + response;
         long id = response.getWatchId();
         if (response.getCanceled()) {
             closed.add(next.watch);
             return id == NO_ID && open.containsKey(next.id)
                     ? ""
-                    : "WATCH_REFUSALS " + next.id + " of " + ids() + ": " + response;
+                    : "WATCH_REJECTIONS " + next.id + " of " + ids() + ": " + response;
         }
         boolean valid = next.id == ANY_ID ? id > lastAssigned && !open.containsKey(id) : id == next.id;
-        if (!valid) return "WATCH_IDS asked for " + next.id + " with " + ids() + " in use: " + response;
+        if (!valid) return "WATCH_IDS requested " + next.id + " with " + ids() + " in use: " + response;
         if (next.id == ANY_ID) lastAssigned = id;
         open.put(id, next.watch);
         return next.watch.onResponse(response);
     }
 
-    /** Gives requested progress to all watches. Without watches there must be no such answer (spec W-23). */
+    /** Delivers requested progress to all watches. A stream without watches must not receive it (spec W-23). */
     private String onProgress(WatchResponse response) {
-        if (open.isEmpty()) return "WATCH_OWN_ANSWERS there is no watch: " + response;
+        if (open.isEmpty()) return "WATCH_KNOWN_ID there is no watch: " + response;
         for (var watch : open.values()) {
             var violation = watch.onResponse(response);
             if (!violation.isEmpty()) return violation;

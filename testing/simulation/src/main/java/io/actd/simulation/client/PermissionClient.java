@@ -24,9 +24,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Checks permissions. An administrator grants a user the permission for a key and revokes it again, while the user requests the
- * key at random members. A request must be refused if the permission was revoked before it began, and must be served if it was
- * granted before (spec A-24). If the outcome of a change is unknown, both continue with a new user.
+ * Checks authorization. An administrator repeatedly grants and revokes a user's permission for a key, while the user
+ * accesses the key on random members. A request must be denied if the permission was revoked before it began, and
+ * served if it was granted before (spec A-24). After a change of unknown outcome, both continue with a new user.
  */
 public final class PermissionClient {
     private static final String ROOT = "root";
@@ -43,11 +43,11 @@ public final class PermissionClient {
     private final SplittableRandom random;
     private final Consumer<String> onViolation;
     private final SimulatedRpc rpc;
-    /** The requests that are needed before the user has its role. */
+    /** The requests that create the user and grant its role. */
     private final Queue<InternalRaftRequest.Builder> setupRequests = new ArrayDeque<>();
 
     private int users;
-    /** Counts the beginnings and ends of changes. A request is checked only if there was none while it ran. */
+    /** Counts the starts and completions of permission changes. A request is checked only if none overlapped it. */
     private int changes;
 
     private boolean granted;
@@ -72,7 +72,7 @@ public final class PermissionClient {
         this.rpc = SimulatedRpc.of("rights", queue, random.split());
     }
 
-    /** Begins. */
+    /** Enables authentication, then starts the administrator and the user. */
     public void start() {
         setupRequests.add(command()
                 .setAuthUserAdd(AuthUserAddRequest.newBuilder().setName(ROOT).setOptions(NO_PASSWORD)));
@@ -89,7 +89,7 @@ public final class PermissionClient {
         stopped = true;
     }
 
-    /** True if it is not waiting for an answer. */
+    /** Returns whether no call is in flight. */
     public boolean isIdle() {
         return !changing && !inFlight;
     }
@@ -136,7 +136,7 @@ public final class PermissionClient {
         });
     }
 
-    /** Repeats a request until it is done; an answer that it was done before also counts. */
+    /** Retries a request until it succeeds; an "already exists" error counts as success. */
     private void sendSetup(InternalRaftRequest.Builder setupRequest) {
         rpc.call(randomHost(), as(ROOT, setupRequest), TIMEOUT_NANOS, result -> {
             changing = false;
@@ -197,8 +197,8 @@ public final class PermissionClient {
                         result instanceof CallResult.Failure failure && failure.error() == EtcdError.PERMISSION_DENIED;
                 if (settled && before == changes && (permitted ? denied : served)) {
                     onViolation.accept(
-                            "RIGHTS " + user + (permitted ? " may, but was refused" : " may not, but was served")
-                                    + " at " + host.name() + ", asked at " + startNanos);
+                            "PERMISSIONS " + user + (permitted ? " has permission, but was denied" : " has no permission, but was served")
+                                    + " at " + host.name() + ", called at " + startNanos);
                 }
                 scheduleUserRequest();
             });

@@ -6,7 +6,7 @@ import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import java.util.SplittableRandom;
 
-/** Repeats a put at one member until it succeeds, each time with another value. */
+/** Retries a put on one member until it succeeds, each time with a new value. */
 public final class Prober {
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
     private static final long PAUSE_NANOS = 200_000_000L;
@@ -29,6 +29,7 @@ public final class Prober {
         this.rpc = SimulatedRpc.of("p-" + host.name(), queue, random);
     }
 
+    /** Sends the next attempt. */
     public void start() {
         attempts++;
         var value = put.getValue().concat(ByteString.copyFromUtf8(" no. " + attempts));
@@ -41,6 +42,7 @@ public final class Prober {
         });
     }
 
+    /** Returns whether an attempt has succeeded. */
     public boolean succeeded() {
         return succeeded;
     }

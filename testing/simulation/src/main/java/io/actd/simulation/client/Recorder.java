@@ -14,9 +14,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Records the calls and answers of all clients of a simulation, with their times. */
+/** Records the calls and results of all clients of a simulation, with their times. */
 public final class Recorder {
-    /** Codes for requests that were not executed: bad argument, not found, no permission, no space, precondition, range. */
+    /**
+     * The gRPC codes of requests that were certainly not executed: INVALID_ARGUMENT, NOT_FOUND, PERMISSION_DENIED,
+     * RESOURCE_EXHAUSTED, FAILED_PRECONDITION and OUT_OF_RANGE.
+     */
     private static final Set<Integer> NOT_EXECUTED = Set.of(3, 5, 7, 8, 9, 11);
 
     private final RunQueue queue;
@@ -30,7 +33,9 @@ public final class Recorder {
         this.queue = queue;
     }
 
-    /** As {@link #onProcessExit}, but requests about leases are only traced, because their answers say nothing about the store. */
+    /**
+     * Like {@link #recordCall}, but only traces grants, keep-alives and TTL requests, which say nothing about the keys.
+     */
     void recordLeaseCall(int client, String server, Message request, long callNanos, CallResult result) {
         if (request instanceof PutRequest || request instanceof RangeRequest || request instanceof LeaseRevokeRequest)
             recordCall(client, server, request, callNanos, result);
@@ -51,14 +56,14 @@ public final class Recorder {
         else queue.trace().event(queue.now(), "c" + client, "-> " + result);
     }
 
-    /** Adds a message to the trace's hash, and its text if the trace has a reader. */
+    /** Adds a message to the trace's hash, and to its text if the trace is printed. */
     static void trace(RunQueue queue, String client, Message message) {
         var trace = queue.trace();
         trace.mix(message.toByteString().hashCode());
         if (trace.isPrinting()) trace.note(queue.now(), client, text(message));
     }
 
-    /** True if a member has told the outcome of the call. */
+    /** Returns whether a member has reported a definite outcome of the call. */
     static boolean isKnown(CallResult result) {
         return result != CallResult.NotSent.INSTANCE && !(outcome(result) instanceof Operation.Unknown);
     }
@@ -80,7 +85,7 @@ public final class Recorder {
         return text.replaceAll("\\s+", " ");
     }
 
-    /** An answer to a watch, with the present time. */
+    /** Attaches the current time to a watch response. */
     History.TimedResponse timestamp(WatchResponse response) {
         return new History.TimedResponse(queue.now(), response);
     }
@@ -97,24 +102,27 @@ public final class Recorder {
         expirableLeases.add(leaseId);
     }
 
-    /** The number of operations with an answer so far. */
+    /** Returns the number of successful operations so far. */
     public long succeeded() {
         return succeeded;
     }
 
+    /** Returns the completed calls, in order of completion. */
     public List<Operation> operations() {
         return operations;
     }
 
+    /** Returns the recordings of finished watches. */
     public List<History.Watch> watches() {
         return watches;
     }
 
-    /** The leases that clients no longer hold. */
+    /** Returns the histories of the leases that clients no longer hold. */
     public List<LeaseHistory> leases() {
         return leases;
     }
 
+    /** Returns the ids of all granted leases. */
     public Set<Long> expirableLeases() {
         return expirableLeases;
     }

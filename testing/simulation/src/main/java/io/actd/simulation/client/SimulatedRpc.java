@@ -8,14 +8,18 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Carries the calls of one client to members, and the answers back. Both take time. */
+/** Carries one client's requests to members and the responses back, each with a random latency. */
 public final class SimulatedRpc {
     private static final long MEAN_LATENCY_NANOS = 300_000;
 
     private final VirtualProcess client;
     private final SplittableRandom random;
 
-    /** @param client the process that gets the answers */
+    /**
+     * Creates the transport of a client.
+     *
+     * @param client the process in which callbacks run
+     */
     public SimulatedRpc(VirtualProcess client, SplittableRandom random) {
         this.client = client;
         this.random = random;
@@ -33,7 +37,7 @@ public final class SimulatedRpc {
         return MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
     }
 
-    /** Calls a member. {@code onResult} runs exactly once, at the latest after {@code timeoutNanos}. */
+    /** Calls a member. {@code onResult} runs exactly once, after {@code timeoutNanos} at the latest. */
     public void call(Host host, Message request, long timeoutNanos, Consumer<CallResult> onResult) {
         var call = new Call(host, onResult);
         call.cancelTimeout = client.after(timeoutNanos, "timeout", () -> call.complete(CallResult.Unknown.INSTANCE));
@@ -78,7 +82,7 @@ public final class SimulatedRpc {
         }
 
         void respond(CallResult result) {
-            client.after(latencyNanos(), "answer", () -> complete(result));
+            client.after(latencyNanos(), "response", () -> complete(result));
         }
 
         void complete(CallResult result) {

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps some watches on one stream, and opens a new stream at a random member when it breaks. From time to time it requests
- * progress, and cancels a watch to create it again, with an id chosen by itself or by the member.
+ * Keeps several watches on one stream, and reconnects to a random member when the stream breaks. At random intervals it
+ * requests progress, and cancels and recreates a watch, with an id chosen either by itself or by the member.
  */
 public final class WatchClient {
     private static final long RECONNECT_NANOS = 200_000_000;
@@ -44,8 +44,10 @@ public final class WatchClient {
     private boolean stopped;
 
     /**
-     * @param maxReadNanos longest time for reading one batch, 0 for a fast reader
-     * @param onViolation gets broken promises
+     * Creates a stopped client.
+     *
+     * @param maxReadNanos the maximum time to read one batch; 0 for a fast reader
+     * @param onViolation receives violated invariants
      */
     public WatchClient(
             String name,
@@ -65,7 +67,7 @@ public final class WatchClient {
         this.process = new VirtualProcess(name, queue, 1);
     }
 
-    /** Connects, and connects again whenever the stream breaks. */
+    /** Connects, and reconnects whenever the stream breaks. */
     public void start() {
         if (stopped) return;
         process.after(random.nextLong(RECONNECT_NANOS), "reconnect", () -> {
@@ -73,12 +75,12 @@ public final class WatchClient {
         });
     }
 
-    /** Cancels no watch from now on, so that a watch which the member lost is not hidden by a new one. */
+    /** Cancels no more watches, so that recreating a watch cannot hide that the member lost it. */
     void stopCancelling() {
         cancels = false;
     }
 
-    /** Ends the watches and gives their records to the recorder. */
+    /** Closes the stream and passes the recordings of its watches to the recorder. */
     public void stop() {
         stopped = true;
         var open = connection;
@@ -86,7 +88,7 @@ public final class WatchClient {
         watchStates.forEach(WatchState::finishRecording);
     }
 
-    /** The watches that have not received all their changes of this log. */
+    /** Returns the watches that have not yet received all matching events of {@code log}. */
     List<WatchState> incompleteWatches(List<Event> log) {
         return watchStates.stream().filter(watch -> watch.isMissingEvents(log)).toList();
     }
@@ -97,7 +99,7 @@ public final class WatchClient {
         watches = new OpenWatches();
         opened.open();
         for (var watch : watchStates) create(opened, watch);
-        repeatRandomly(opened, PROGRESS_REQUEST_NANOS, "how far?", () -> opened.send(PROGRESS_REQUEST));
+        repeatRandomly(opened, PROGRESS_REQUEST_NANOS, "progress", () -> opened.send(PROGRESS_REQUEST));
         repeatRandomly(opened, CANCEL_NANOS, "cancel", () -> cancel(opened));
     }
 

@@ -18,10 +18,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Watch RPC to one member. Requests arrive in order, and answers are read in order, until it breaks or the client ends it.
+ * One Watch RPC to one member. Requests and responses are delivered in order, until the stream breaks or the client
+ * closes it.
  */
 final class WatchConnection implements WatchResponseSink {
-    /** Longer than any pause, and longer than the end of a member takes. */
+    /** Longer than any injected pause, and than a member takes to exit. */
     private static final long MAX_EXIT_DELAY_NANOS = 10_000_000_000L;
 
     private final Host host;
@@ -37,10 +38,10 @@ final class WatchConnection implements WatchResponseSink {
     private boolean closed;
 
     /**
-     * @param readNanos time for reading the next batch
-     * @param reader gets each answer
-     * @param onLost runs once when the connection breaks, but not if the client ends it
-     * @param onViolation gets broken promises
+     * @param readNanos supplies the time to read the next batch
+     * @param reader receives each response
+     * @param onLost runs once when the stream breaks, but not if the client closes it
+     * @param onViolation receives violated invariants
      */
     WatchConnection(
             Host host,
@@ -82,7 +83,7 @@ final class WatchConnection implements WatchResponseSink {
         enqueue(new WatchStream.Request(request, () -> {}));
     }
 
-    /** Sends a command. The member's threads may run in any order, so the queue keeps the order of this connection. */
+    /** Sends a command. The member's tasks may run in any order, so a queue preserves the order of this stream. */
     private void enqueue(WatchStream.Command command) {
         var serving = server;
         if (serving == null) return;
@@ -104,7 +105,7 @@ final class WatchConnection implements WatchResponseSink {
         enqueue(WatchStream.Delivered.INSTANCE);
     }
 
-    /** The member ends the stream by itself. It may do so only if it is about to end, or can not read its disk. */
+    /** A member may fail a stream only if it is about to exit, or cannot read its disk. */
     @Override
     public void fail(EtcdError error) {
         onServerExit();
@@ -112,7 +113,7 @@ final class WatchConnection implements WatchResponseSink {
         if (serving == null || host.mayHaveFailedOnDisk(error.text())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused())
-                onViolation.accept("WATCH_STAYS_OPEN " + host.name() + " goes on after it ended a stream: " + error);
+                onViolation.accept("WATCH_STAYS_OPEN " + host.name() + " keeps running after it failed a stream: " + error);
         });
     }
 

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One watch over all its streams, with its answers and the next revision. After a break it resumes behind the last received
- * revision (spec W-30), and it relies on progress notifications. If changes were compacted before it got them, its record ends,
- * and a new record begins at the compacted revision.
+ * One watch across all its streams, with its responses and its next revision. After a disconnect it resumes after the
+ * last received revision (spec W-30), relying on progress notifications. If events were compacted before it received
+ * them, its recording ends, and a new one starts at the compacted revision.
  */
 public final class WatchState {
-    /** The keys and kinds of changes that are watched. */
+    /** The key range and the event types of a watch. */
     public record Filter(ByteString key, ByteString rangeEnd, boolean puts, boolean deletes, boolean prevKv) {
         private boolean matches(Event event) {
             boolean put = event.getType() == Event.EventType.PUT;
@@ -29,14 +29,18 @@ public final class WatchState {
     private final Filter filter;
     private final Recorder recorder;
     private List<History.TimedResponse> responses = new ArrayList<>();
-    /** First revision of the record; 0 for "from now on" until the revision is known. */
+    /** The first revision of the recording; 0 for "from now on" until that revision is known. */
     private long from;
 
     private long next;
-    /** The start revision of its last creation. */
+    /** The start revision of the last create request. */
     private long start;
 
-    /** @param from first revision wanted, 0 for "from now on" */
+    /**
+     * Creates a watch that is not yet on a stream.
+     *
+     * @param from the start revision; 0 for "from now on"
+     */
     public WatchState(Filter filter, long from, Recorder recorder) {
         this.filter = filter;
         this.recorder = recorder;
@@ -44,21 +48,21 @@ public final class WatchState {
         this.next = from;
     }
 
-    /** All changes of its range up to this revision have come. */
+    /** Returns the revision up to which all matching events have arrived. */
     public long seenRevision() {
         return next - 1;
     }
 
-    /** All events in the record so far; complete only if no compaction ended the record. */
+    /** Returns all events of the current recording; complete only if no compaction has cancelled the watch. */
     public List<Event> events() {
         return responses.stream()
                 .flatMap(timed -> timed.response().getEventsList().stream())
                 .toList();
     }
 
-    /** Whether {@code log} has an event of this watch that has not come yet. */
+    /** Returns whether {@code log} has a matching event that has not arrived yet. */
     boolean isMissingEvents(List<Event> log) {
-        if (next == 0) return true; // not even its creation was answered
+        if (next == 0) return true; // not even its creation is confirmed
         for (int last = log.size() - 1; last >= 0; last--) {
             var event = log.get(last);
             if (event.getKv().getModRevision() < next) return false;
@@ -78,7 +82,7 @@ public final class WatchState {
                         next);
     }
 
-    /** The request that creates the watch, also after a break. */
+    /** Returns the request that creates or resumes the watch. */
     WatchCreateRequest.Builder create() {
         start = next;
         var create = WatchCreateRequest.newBuilder()
@@ -92,7 +96,7 @@ public final class WatchState {
         return create;
     }
 
-    /** Takes an answer to this watch or to its whole stream. Returns the broken promise; empty if there is none. */
+    /** Handles a response for this watch or for its whole stream. Returns the violation; empty if there is none. */
     String onResponse(WatchResponse response) {
         responses.add(recorder.timestamp(response));
         long revision = response.getHeader().getRevision();
@@ -108,13 +112,13 @@ public final class WatchState {
         } else if (response.getEventsCount() > 0) {
             next = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
         } else if (!response.getCanceled()) {
-            next = Math.max(next, revision + 1); // after a progress note, all changes up to it have come
-            if (revision < start) return "WATCH_NOTES_BEGIN_AT_START told of " + revision + " before " + start; // W-22
+            next = Math.max(next, revision + 1); // progress covers all events up to its revision
+            if (revision < start) return "WATCH_PROGRESS_FROM_START progress at " + revision + " before " + start; // W-22
         }
         return "";
     }
 
-    /** Gives its record to the recorder, and begins a new one. */
+    /** Passes the current recording to the recorder, and starts a new one. */
     void finishRecording() {
         recorder.recordWatch(new History.Watch(
                 filter.key(), filter.rangeEnd(), from, filter.puts(), filter.deletes(), filter.prevKv(), responses));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** All watches of a simulation, several on each stream: one that records all changes, and random others. */
+/** All watches of a simulation, several per stream: one that records all events, and random others. */
 public final class WatchWorkload {
     private static final int MAX_WATCHES_PER_STREAM = 4;
     private static final int KEYS = 12;
@@ -23,8 +23,10 @@ public final class WatchWorkload {
     private final List<WatchClient> clients = new ArrayList<>();
 
     /**
-     * @param streams number of streams; the recording watch is on the first
-     * @param onViolation gets broken promises
+     * Creates the watch clients.
+     *
+     * @param streams the number of streams; the recording watch is on the first
+     * @param onViolation receives violated invariants
      */
     public WatchWorkload(
             int streams,
@@ -38,19 +40,19 @@ public final class WatchWorkload {
         this.log = new WatchState(new Filter(KeyRange.ZERO, KeyRange.ZERO, true, true, false), 1, recorder);
         for (int i = 0; i < streams; i++) {
             boolean withLog = i == 0;
-            var randomWatches = randomWatches(1 + random.nextInt(MAX_WATCHES_PER_STREAM));
-            if (withLog) randomWatches.set(0, log);
+            var watches = randomWatches(1 + random.nextInt(MAX_WATCHES_PER_STREAM));
+            if (withLog) watches.set(0, log);
             long maxReadNanos = withLog || random.nextInt(3) > 0 ? 0 : SLOW_NANOS;
             clients.add(
-                    new WatchClient("w" + i, randomWatches, maxReadNanos, hosts, queue, random.split(), onViolation));
+                    new WatchClient("w" + i, watches, maxReadNanos, hosts, queue, random.split(), onViolation));
         }
     }
 
     private List<WatchState> randomWatches(int number) {
-        var randomWatches = new ArrayList<WatchState>();
+        var watches = new ArrayList<WatchState>();
         for (int i = 0; i < number; i++)
-            randomWatches.add(new WatchState(randomFilter(), randomStartRevision(), recorder));
-        return randomWatches;
+            watches.add(new WatchState(randomFilter(), randomStartRevision(), recorder));
+        return watches;
     }
 
     private Filter randomFilter() {
@@ -64,36 +66,37 @@ public final class WatchWorkload {
         };
     }
 
-    /** The first revision of a watch: "from now on", the beginning, or a future revision. */
+    /** Picks "from now on", the first revision, or a future revision. */
     private long randomStartRevision() {
         int drawn = random.nextInt(3);
         return drawn < 2 ? drawn : 2 + random.nextInt(FUTURE_REVISIONS);
     }
 
-    /** The recording watch, which has all changes from the beginning. */
+    /** Returns the recording watch, which receives all events from the first revision on. */
     public WatchState log() {
         return log;
     }
 
-    /** The violations for watches that have not received all their changes: no watch may stay silent for ever. */
+    /** Returns a violation for each watch that has not received all its events: no watch may stall forever. */
     public List<String> livenessViolations() {
         var events = log.events();
         return clients.stream()
                 .flatMap(client -> client.incompleteWatches(events).stream())
-                .map(watch -> "LIVENESS long after everything healed nothing comes of " + watch)
+                .map(watch -> "LIVENESS events still missing after all faults healed: " + watch)
                 .toList();
     }
 
-    /** Cancels and recreates no more watches, so that each must receive its changes by itself. */
+    /** Stops cancelling and recreating watches, so that each existing watch must catch up. */
     public void stopCancelling() {
         clients.forEach(WatchClient::stopCancelling);
     }
 
+    /** Connects all streams. */
     public void start() {
         clients.forEach(WatchClient::start);
     }
 
-    /** Ends all watches and gives their records to the recorder. */
+    /** Closes all watches and passes their recordings to the recorder. */
     public void stop() {
         clients.forEach(WatchClient::stop);
     }

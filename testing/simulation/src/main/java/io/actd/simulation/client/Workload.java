@@ -11,7 +11,7 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.testkit.check.KeyRange;
 import java.util.SplittableRandom;
 
-/** Random requests of one client; every value is put once. */
+/** Generates the random requests of one client. Every put has a unique value. */
 public final class Workload {
     /** The kind of requests that a client mostly sends. */
     public enum Mix {
@@ -43,7 +43,7 @@ public final class Workload {
         this.random = random;
     }
 
-    /** Records a revision from an answer. */
+    /** Records the revision of a response. */
     void observeRevision(long revision) {
         seenRevision = Math.max(seenRevision, revision);
     }
@@ -94,7 +94,9 @@ public final class Workload {
         return range.toBuilder().setRevision(seenRevision - back).build();
     }
 
-    /** A read in a writing txn, sometimes of a past revision, which only some members may have compacted (faults D6). */
+    /**
+     * A read within a write txn, sometimes of a past revision that only some members have compacted (track record D6).
+     */
     private RequestOp range(RangeRequest present) {
         var range = random.nextInt(3) == 0 ? historicalRange(present) : present;
         return RequestOp.newBuilder().setRequestRange(range).build();
@@ -112,7 +114,7 @@ public final class Workload {
                 .build();
     }
 
-    /** Sometimes makes a value large, so that segments and messages fill. */
+    /** Sometimes makes a value large, so that WAL segments and messages fill up. */
     private String padding() {
         return random.nextInt(16) == 0 ? "x".repeat(random.nextInt(4000)) : "";
     }
@@ -173,7 +175,7 @@ public final class Workload {
                 .setVersion(random.nextInt(3));
     }
 
-    /** Puts two keys, and reads a revision that does not exist: neither put may ever be visible (faults D5). */
+    /** Puts two keys, then reads a future revision: neither put may ever be visible (track record D5). */
     private TxnRequest failingTxn() {
         var first = key();
         var future = rangeOfAllKeys(false).toBuilder().setRevision(seenRevision + FUTURE_REVISION_OFFSET);

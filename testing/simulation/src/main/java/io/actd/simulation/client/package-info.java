@@ -1,4 +1,4 @@
-/** The clients of a simulated cluster: their requests and time-outs, and the record of all answers. */
+/** The clients of a simulated cluster: their requests and timeouts, and the recording of all responses. */
 @NullMarked
 package io.actd.simulation.client;
 

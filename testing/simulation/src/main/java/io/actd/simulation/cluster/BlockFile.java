@@ -8,9 +8,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of records that only grows, in blocks of one sector, each with a checksum. After a power loss each block is either
- * written or zero, because it was empty before. So a record with a zero or missing block was never synced, and a block with a
- * wrong checksum is damaged by a flipped bit.
+ * An append-only file of records, stored in checksummed blocks of one sector. After a power loss each block is either
+ * written or zero, because it was empty before. So a record with a zero or missing block was never synced, and a block
+ * with a wrong checksum has a flipped bit.
  */
 final class BlockFile {
     private static final int BLOCK_BYTES = 512;
@@ -33,7 +33,7 @@ final class BlockFile {
     /**
      * Reads the next record; null if there is none, or if it is incomplete.
      *
-     * @throws IOException if the record is damaged
+     * @throws IOException if the record is corrupt
      */
     byte @Nullable [] next() throws IOException {
         var first = block(endBytes);
@@ -67,7 +67,7 @@ final class BlockFile {
     }
 
     private static IOException corrupt(long position, String reason) {
-        return new IOException("damaged at byte " + position + ": " + reason);
+        return new IOException("corrupt at byte " + position + ": " + reason);
     }
 
     /** Appends a record. It is durable only after {@link #sync}. */

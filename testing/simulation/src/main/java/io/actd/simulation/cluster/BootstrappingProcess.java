@@ -19,14 +19,15 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * A process without a log, until it knows its member id (ADR 8). It decides with the same classes as a real process: {@link
- * BootstrapProtocol} and the answers of the other members. Only the questions are simulated; they use links that may be cut.
+ * A process without a WAL, until it knows its member id (ADR 8). It decides with the same classes as a real process:
+ * {@link BootstrapProtocol} and the responses of its peers. Only the transport of the queries is simulated; it is
+ * subject to partitions.
  */
 final class BootstrappingProcess {
     private static final long QUERY_INTERVAL_NANOS = 100_000_000L;
     private static final long ROUND_TRIP_NANOS = 1_000_000L;
 
-    /** The other machines, and the links to them. */
+    /** The other hosts, and the links to them. */
     interface Peers {
         List<Host> all();
 
@@ -43,16 +44,16 @@ final class BootstrappingProcess {
     private final Runnable resetDisk;
     private final BiConsumer<MemberConfig, Incarnation> onBootstrapped;
     private final Set<Host> pendingQueries = new HashSet<>();
-    /** The id of the member that this disk is to replace, 0 until that is known. */
+    /** The id of the member that this disk is to replace; 0 until that is known. */
     private long replacedMemberId;
 
     private boolean done;
 
     /**
-     * @param flags from the command line, with its id among the founders
-     * @param ignoresDiskIdentity whether it begins at once where it had to ask for its place again
-     * @param resetDisk called if the member needs another disk
-     * @param onBootstrapped gets, once, the member's configuration and the history of its cluster
+     * @param flags the command-line configuration, with its id in the initial cluster
+     * @param ignoresDiskIdentity whether it keeps its member id on a new disk, instead of asking to be replaced
+     * @param resetDisk called if the member must start over with an empty disk
+     * @param onBootstrapped receives, once, the member's configuration and the cluster incarnation
      */
     BootstrappingProcess(
             Host self,
@@ -76,7 +77,7 @@ final class BootstrappingProcess {
         this.protocol = new BootstrapProtocol(flags.clusterId(), flags.self().getID(), disk.disk(), initialMemberIds);
     }
 
-    /** The answer to other members. */
+    /** Returns the response to a peer's query. */
     DescribeResponse response() {
         return isInitialMember() ? protocol.response() : NotReady.INSTANCE;
     }
@@ -89,7 +90,7 @@ final class BootstrappingProcess {
     void query() {
         if (isInitialMember() && protocol.isBootstrapped()) {
             done = true;
-            // A real founder passes the wall-clock time; here all founders use the same constant.
+            // A real initial member passes the wall-clock time; here all use the same constant.
             onBootstrapped.accept(flags, protocol.incarnation(1));
         }
         if (done) return;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
-/** The present faults of one machine's disk: slow syncs and failing operations. */
+/** The active faults of one host's disk: slow syncs and failing operations. */
 final class DiskFaults implements SimulatedDisk.Fault {
     /** Called for each operation that fails. */
     @FunctionalInterface
@@ -31,17 +31,17 @@ final class DiskFaults implements SimulatedDisk.Fault {
         this.listener = listener;
     }
 
-    /** From now on each sync takes up to {@code nanos} longer; a negative number takes this back. */
+    /** Makes each sync take up to {@code nanos} longer; a negative value undoes this. */
     void slowBy(long nanos) {
         slowNanos += nanos;
     }
 
-    /** From now on, of a thousand operations {@code perMille} more fail; a negative number takes this back. */
+    /** Makes {@code perMille} more of every thousand operations fail; a negative value undoes this. */
     void fail(int perMille) {
         failuresPerMille += perMille;
     }
 
-    /** The duration of a sync that begins now. */
+    /** Returns the duration of a sync that starts now. */
     long syncNanos(long nowNanos) {
         long usual = MEAN_SYNC_NANOS / 2 + random.nextLong(MEAN_SYNC_NANOS);
         if (slowNanos == 0) return usual;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of one machine with its faults: it can be slow, failing or full, have a flipped bit, or not sync at all. */
+/** The disk of one host. It can be slow, failing or full, have a flipped bit, or ignore syncs. */
 public final class FaultyDisk implements SimulatedDisk.Time {
-    /** The content of a disk that is not in a machine now. */
+    /** The content of a disk that is not attached to a host. */
     record Image(SimulatedDisk disk) {}
 
     private final String name;
@@ -57,15 +57,15 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Runs {@code action} instead of the disk's operation with this number, counted from the empty disk. If this disk has already
-     * had more operations, this applies to the next empty disk. A negative number takes it back.
+     * Runs {@code action} before the disk operation with this number, counted from the empty disk. If this disk has
+     * already had more operations, it applies to the next empty disk. A negative number disarms it.
      */
     void atOperation(int number, Runnable action) {
         lastOperation = number;
         atLastOperation = action;
     }
 
-    /** The disk for one process. */
+    /** Returns the view of the disk for one process. */
     Disk of(VirtualProcess process) {
         return new ProcessDisk(disk, process, this);
     }
@@ -90,17 +90,17 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         replaceBy(empty());
     }
 
-    /** The disk's content, to {@link #restore} it back later. */
+    /** Returns the disk's content without copying it, to {@link #restore} it after a {@link #replace}. */
     Image currentImage() {
         return new Image(disk);
     }
 
-    /** A copy of the disk's present content. */
+    /** Returns a copy of the disk's current content. */
     Image copyImage() {
         return new Image(disk.copy());
     }
 
-    /** Replaces the disk by another. */
+    /** Replaces the disk's content with an image. */
     void restore(Image other) {
         replaceBy(instrument(other.disk));
     }
@@ -114,10 +114,10 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         flippedBit = null;
     }
 
-    /** A power loss: data that are not durable may be lost. True if some were. */
+    /** Simulates a power loss, in which unsynced data may be lost. Returns whether any was. */
     boolean losePower() {
         int lost = disk.crash(random);
-        queue.trace().event(queue.now(), name, "files and directories that lost something: " + lost);
+        queue.trace().event(queue.now(), name, "files and directories that lost data: " + lost);
         if (lost > 0) lossyPowerFailures++;
         return lost > 0;
     }
@@ -127,12 +127,12 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         return lossyPowerFailures;
     }
 
-    /** Closes all files, because the process has ended. */
+    /** Closes all files, as the exit of a process does. */
     void closeAll() {
         disk.closeAll();
     }
 
-    /** Each sync takes up to {@code nanos} longer until the result is run. Several such faults add up. */
+    /** Makes each sync take up to {@code nanos} longer until the returned action is run. Overlapping faults add up. */
     public Runnable slowBy(long nanos) {
         faults.slowBy(nanos);
         return () -> faults.slowBy(-nanos);
@@ -143,12 +143,12 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         return faults.slowSyncs();
     }
 
-    /** The end of the last slow sync. It may be after the fault has healed, if a start did many syncs before. */
+    /** The end of the last slow sync. It may be after the fault has healed, if a startup did many syncs in a row. */
     public long slowUntilNanos() {
         return faults.slowUntilNanos();
     }
 
-    /** From now on syncs of files do nothing, but report success. */
+    /** Makes file syncs report success without doing anything. */
     public void ignoreSync() {
         ignoresSync = true;
     }
@@ -157,13 +157,19 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         return ignoresSync;
     }
 
-    /** Of a thousand operations {@code perMille} fail until the result is run. Several such faults add up. */
+    /**
+     * Makes {@code perMille} of every thousand operations fail until the returned action is run. Overlapping faults add
+     * up.
+     */
     public Runnable fail(int perMille) {
         faults.fail(perMille);
         return () -> faults.fail(-perMille);
     }
 
-    /** Leaves only {@code bytesLeft} of free space until the result is run. Of several such faults the smallest number counts. */
+    /**
+     * Leaves only {@code bytesLeft} of free space until the returned action is run. Of overlapping faults, the lowest
+     * limit applies.
+     */
     public Runnable fill(long bytesLeft) {
         long limit = disk.usedBytes() + bytesLeft;
         limits.add(limit);
@@ -198,9 +204,11 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         return Math.max(lastFailureNanos, disk.lastNoSpaceNanos());
     }
 
-    // ---- bits
+    // ---- corruption
 
-    /** Flips one bit while no process runs. False if there are no files, or if a bit is flipped already. */
+    /**
+     * Flips a random bit; call while no process runs. Returns false if there are no files, or a bit is already flipped.
+     */
     public boolean flipBit() {
         var bit = isCorrupt() ? null : disk.randomBit(random);
         if (bit == null) return false;
@@ -211,8 +219,8 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Flips the bit back if its byte has not changed since {@link #flipBit}. The next start shows whether the files are good
-     * again.
+     * Flips the bit back, unless its byte has changed since {@link #flipBit}. The next start shows whether the files
+     * are intact.
      */
     public void flipBack() {
         var bit = flippedBit;
@@ -222,7 +230,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     private void flip(SimulatedDisk.Bit bit) {
-        queue.trace().event(queue.now(), name, "turned over: " + bit);
+        queue.trace().event(queue.now(), name, "flipped: " + bit);
         try {
             disk.flipBit(bit.file(), bit.position(), bit.bit());
         } catch (IOException e) {
@@ -230,12 +238,15 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         }
     }
 
-    /** True from {@link #flipBit} until a member has opened its files or the disk was replaced. */
+    /** Returns true from {@link #flipBit} until a member has opened its files or the disk was replaced. */
     public boolean isCorrupt() {
         return flippedBit != null;
     }
 
-    /** A member has opened its files. A bit that is still flipped does no harm, or the checkers will find wrong data. */
+    /**
+     * Records that a member has opened its files. A bit that is still flipped is harmless, or the checkers will find
+     * wrong data.
+     */
     void onFilesOpened() {
         flippedBit = null;
     }

@@ -13,12 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store engine on a simulated disk. It keeps rows in memory and appends batches to one file, so a power loss loses only
- * unsynced batches. When the file is opened, it is written and synced again, as LevelDB does, because the process before may not
- * have synced it. An incomplete batch at the end is left out; any damage is an error.
+ * A backend on a simulated disk. It keeps its records in memory and appends batches to one file, so a power loss loses
+ * only unsynced batches. On open it rewrites and syncs the file, as LevelDB does, because the previous process may not
+ * have synced it. An incomplete last batch is dropped; any corruption is an error.
  */
 final class FileBackend implements Backend {
-    private static final String NAME = "rows";
+    private static final String NAME = "records";
     private static final long MIN_REWRITE_BYTES = 64 << 10;
     private static final int DELETED = -1;
     private static final List<Bucket> BUCKETS = List.of(Bucket.values());
@@ -66,7 +66,7 @@ final class FileBackend implements Backend {
         }
     }
 
-    /** Writes the file again with only the present rows. */
+    /** Rewrites the file with only the live records. */
     private void rewrite() throws IOException {
         var all = new WriteBatch();
         for (var bucket : Bucket.values()) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
 /**
- * A machine that runs one member on one disk, one process after another. Each time a process ends, the machine tells its
+ * A host that runs one member on one disk, one process after another. Each time a process ends, the host tells its
  * {@link Listener}, which may start the next.
  */
 public final class Host {
@@ -79,18 +79,18 @@ public final class Host {
         POWER_LOST,
         /** The member stopped itself. */
         EXITED,
-        /** A bit of its files was flipped, and the member refused to start. */
+        /** A bit of its files was flipped, and the member rejected to start. */
         START_REJECTED
     }
 
-    /** Hears of the events of a machine: the start and the end of each process, and failures of the disk. */
+    /** Hears of the events of a host: the start and the end of each process, and failures of the disk. */
     public interface Listener {
         void onMemberStart(Host host);
 
-        /** The machine has another disk, without the member's earlier votes and acknowledgements. */
+        /** The host has another disk, without the member's earlier votes and acknowledgements. */
         void onDiskReplaced(Host host);
 
-        /** The reader that gets all batches which this machine's next process recovers and writes. */
+        /** The reader that gets all batches which this host's next process recovers and writes. */
         ObservedJournal.Listener walListener(Host host);
 
         /** An operation of its disk failed. */
@@ -148,7 +148,7 @@ public final class Host {
     private long diskErrorExits;
     private @Nullable Life life;
 
-    /** @param neighbours the list of all machines, which may still be filled */
+    /** @param neighbours the list of all hosts, which may still be filled */
     public Host(
             String name,
             MemberConfig config,
@@ -195,27 +195,27 @@ public final class Host {
         return config.self().getID();
     }
 
-    /** True while a member runs, or will run, on this machine. */
+    /** True while a member runs, or will run, on this host. */
     public boolean isInService() {
         return inService;
     }
 
-    /** True if its process should be started again after its end. */
+    /** Returns whether its process should be started again after its end. */
     public boolean shouldRun() {
         return inService && !off;
     }
 
-    /** Forbids or allows starting the machine. */
+    /** Forbids or allows starting the host. */
     public void setPoweredOff(boolean isOff) {
         off = isOff;
     }
 
-    /** With {@code true}, all calls of clients to this machine are lost. */
+    /** With {@code true}, all calls of clients to this host are lost. */
     public void dropClientCalls(boolean all) {
         dropClientCalls = all;
     }
 
-    /** Whether a call arrives at this machine. A lost call is counted. */
+    /** Whether a call arrives at this host. A lost call is counted. */
     public boolean acceptCall() {
         if (dropClientCalls) droppedCalls++;
         return !dropClientCalls;
@@ -226,7 +226,7 @@ public final class Host {
         return droppedCalls;
     }
 
-    /** Takes the machine out of service until {@link #recommission}. */
+    /** Takes the host out of service until {@link #recommission}. */
     public void decommission() {
         inService = false;
     }
@@ -236,12 +236,12 @@ public final class Host {
         allowExit = true;
     }
 
-    /** True if the member may end by itself. */
+    /** Returns whether the member may end by itself. */
     public boolean isAllowedToExit() {
         return allowExit || !inService;
     }
 
-    /** Gives the machine an empty disk, and prepares it to join a cluster of these members with this id. */
+    /** Gives the host an empty disk, and prepares it to join a cluster of these members with this id. */
     public void recommission(long id, List<io.actd.protocol.api.Member> members) {
         if (life != null) throw new IllegalStateException(name + " runs");
         config = joining(config, id, members);
@@ -268,7 +268,7 @@ public final class Host {
         };
     }
 
-    /** Copies the disk's present content. Running the result ends the process and resets the disk to this content. */
+    /** Copies the disk's current content. Running the result ends the process and resets the disk to this content. */
     public Runnable backUpDisk() {
         var image = disk.copyImage();
         return () -> {
@@ -310,7 +310,7 @@ public final class Host {
         return hasLostState;
     }
 
-    /** True if the member that runs here is a voter and knows a leader. */
+    /** Returns whether the member that runs here is a voter and knows a leader. */
     public boolean isActiveVoter() {
         var api = api();
         return api != null
@@ -318,7 +318,7 @@ public final class Host {
                 && api.state().membership().voters().contains(api.memberId());
     }
 
-    /** True if the member is in the initial cluster. */
+    /** Returns whether the member is in the initial cluster. */
     public boolean isInitialMember() {
         var urls = flags.self().getPeerURLsList();
         return flags.initialMembers().stream()
@@ -331,7 +331,7 @@ public final class Host {
     }
 
     /**
-     * True if the disk failed or was full since the last start, and this may be the reason for the member's end: it was only a
+     * Returns whether the disk failed or was full since the last start, and this may be the reason for the member's end: it was only a
      * moment ago, or {@code reason} names it.
      */
     public boolean mayHaveFailedOnDisk(String reason) {
@@ -345,7 +345,7 @@ public final class Host {
         return life != null;
     }
 
-    /** The present process, null if none runs. */
+    /** The current process, null if none runs. */
     public @Nullable VirtualProcess process() {
         return life == null ? null : life.process;
     }
@@ -357,7 +357,7 @@ public final class Host {
         return now.ready.join();
     }
 
-    /** The answer that the member gives at its peer port to a question about the cluster. */
+    /** The response that the member gives at its peer port to a question about the cluster. */
     public DescribeResponse describe(long about) {
         return describe(about, 0);
     }
@@ -411,7 +411,7 @@ public final class Host {
                 before.corruptionChecks());
     }
 
-    /** Runs {@code action} when the present process ends, for any reason. */
+    /** Runs {@code action} when the current process ends, for any reason. */
     public void addExitHook(Runnable action) {
         addExitHook.add(action);
     }
@@ -464,7 +464,7 @@ public final class Host {
         arriving.query();
     }
 
-    /** Takes the member's id from its log. If the log can not be read, the member itself will refuse to start. */
+    /** Takes the member's id from its log. If the log cannot be read, the member itself will refuse to start. */
     private MemberConfig restarted(Environment environment) {
         try {
             return joining(

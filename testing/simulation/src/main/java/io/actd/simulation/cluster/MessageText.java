@@ -4,11 +4,11 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.raft.EntryId;
 import io.actd.raft.Message;
 
-/** Turns messages between members into numbers and short texts that are the same in every run. */
+/** Turns peer messages into digests and short texts that are the same in every run. */
 final class MessageText {
     private MessageText() {}
 
-    /** A number for the message in the hash of a trace. It is cheaper than the text. */
+    /** Returns a digest of the message for the trace's hash; cheaper than its text. */
     static long digest(PeerMessage message) {
         long body =
                 switch (message) {

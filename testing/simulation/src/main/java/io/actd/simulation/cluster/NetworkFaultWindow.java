@@ -4,7 +4,7 @@ import io.actd.simulation.cluster.SimulatedNetwork.Link;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
-/** Bad network weather on some links, from its begin to its end, with the number of affected messages. */
+/** A period in which some links have {@link NetworkFaults}. Counts the messages that it affects. */
 public final class NetworkFaultWindow {
     private final NetworkFaults faults;
     private final Predicate<Link> links;
@@ -17,7 +17,7 @@ public final class NetworkFaultWindow {
         this.random = random;
     }
 
-    /** The number of messages that were lost, repeated or delayed because of it. */
+    /** Returns the number of messages that it dropped, duplicated or delayed. */
     public long hits() {
         return hits;
     }

@@ -7,9 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The disk of a machine for one process. After the death of the process, all operations fail.
- */
+/** One process's view of its host's disk. Once the process is dead, all operations fail. */
 final class ProcessDisk implements Disk {
     private final Disk disk;
     private final VirtualProcess process;

@@ -21,19 +21,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between members. Every message takes a random time, and may be lost, come twice or overtake another. Each direction
- * between two members may be cut.
+ * The network between members. Every message has a random latency, and may be dropped, duplicated or reordered. Each
+ * direction between two members can be disconnected.
  */
 public final class SimulatedNetwork {
     private static final long MEAN_LATENCY_NANOS = 500_000;
 
-    /** The process that now listens under a member id. */
+    /** The process that currently listens under a member id. */
     private record Endpoint(VirtualProcess process, PeerListener listener) {}
 
     /** One direction between two members. */
     public record Link(long from, long to) {}
 
-    /** Gets every message that is sent, before it is lost or delivered. */
+    /** Observes every message when it is sent, before it is dropped or delivered. */
     @FunctionalInterface
     public interface MessageObserver {
         void onSent(PeerMessage message);
@@ -47,7 +47,7 @@ public final class SimulatedNetwork {
     private final Map<Link, Long> lastArrival = new HashMap<>();
     private final Map<Link, Integer> disconnections = new HashMap<>();
     private final Map<Link, Long> droppedByPartition = new HashMap<>();
-    /** In the order of their begins, so that the order of random choices is always the same. */
+    /** In order of creation, so that random choices are always made in the same order. */
     private final List<NetworkFaultWindow> windows = new ArrayList<>();
 
     private long delivered;
@@ -60,57 +60,60 @@ public final class SimulatedNetwork {
         this.wire = new VirtualProcess("net", queue, 1);
     }
 
-    /** The network for a process of a member. */
+    /** Returns the network for a member's process. */
     public PeerNetwork of(VirtualProcess process) {
         return (guardian, self, listener) -> open(process, self.memberId(), listener);
     }
 
-    /** The network for a process at a wrong address: it can send messages, but receives none. */
+    /** Returns the network for a process at an unknown address: it can send messages, but receives none. */
     PeerNetwork sendOnly(VirtualProcess process) {
         return (guardian, self, listener) -> new Transport(process, message -> {});
     }
 
     PeerTransport open(VirtualProcess process, long memberId, PeerListener listener) {
         endpoints.put(memberId, new Endpoint(process, listener));
-        // Its connections are new, so its messages may overtake those of the process before it.
+        // Its connections are new, so its messages may overtake those of the previous process.
         lastArrival.keySet().removeIf(link -> link.from() == memberId);
         return new Transport(process, observer);
     }
 
-    /** Begins bad weather on some links. A link may have several: each affects messages independently, and delays add up. */
+    /** Starts faults on some links. Windows may overlap: each affects messages independently, and delays add up. */
     public NetworkFaultWindow addFaults(NetworkFaults faults, Predicate<Link> links) {
         var window = new NetworkFaultWindow(faults, links, random);
         windows.add(window);
         return window;
     }
 
+    /** Ends a window that {@link #addFaults} returned. */
     public void removeFaults(NetworkFaultWindow window) {
         windows.remove(window);
     }
 
-    /** Cuts one direction. Cuts add up: each is undone by one {@link #reconnect}. */
+    /** Disconnects one direction. Calls nest: each is undone by one {@link #reconnect}. */
     public void disconnect(Link link) {
         disconnections.merge(link, 1, Integer::sum);
     }
 
-    public void reconnect(Link disconnect) {
-        disconnections.computeIfPresent(disconnect, (link, times) -> times == 1 ? null : times - 1);
+    /** Undoes one {@link #disconnect} of this direction. */
+    public void reconnect(Link link) {
+        disconnections.computeIfPresent(link, (same, times) -> times == 1 ? null : times - 1);
     }
 
-    /** True if nothing cuts that direction. */
     boolean isConnected(long from, long to) {
         return !disconnections.containsKey(new Link(from, to));
     }
 
-    /** The number of messages that were lost because this direction was cut. */
+    /** Returns the number of messages that were dropped because this direction was disconnected. */
     public long droppedByPartition(Link link) {
         return droppedByPartition.getOrDefault(link, 0L);
     }
 
+    /** Returns the number of messages that reached a running process. */
     public long delivered() {
         return delivered;
     }
 
+    /** Returns the number of messages lost to faults or to a dead receiver. */
     public long lost() {
         return lost;
     }
@@ -152,8 +155,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Whether a message may be delivered twice. The transport promises at most once, but the rules of Raft must tolerate
-     * repetitions. Only a forwarded command of a client must not come twice, because it would be executed twice.
+     * The transport delivers at most once, but the Raft core must tolerate duplicates. Only a forwarded proposal must
+     * not be duplicated, because it would be executed twice.
      */
     private static boolean mayDuplicate(PeerMessage message) {
         return !(message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.ForwardedProposal);
@@ -164,7 +167,7 @@ public final class SimulatedNetwork {
         return windows.stream().filter(window -> window.affects(link)).toList();
     }
 
-    /** Whether any of the fronts affects the message. It asks all of them, because each counts its messages. */
+    /** Returns whether any window affects the message. Evaluates all of them, because each counts its hits. */
     private static boolean any(List<NetworkFaultWindow> windows, Predicate<NetworkFaultWindow> effect) {
         boolean any = false;
         for (var window : windows) any |= effect.test(window);
@@ -192,8 +195,8 @@ public final class SimulatedNetwork {
 
     private void arrive(PeerMessage message) {
         var endpoint = endpoints.get(message.to());
-        boolean disconnect = dropIfDisconnected(message);
-        if (disconnect || endpoint == null || !endpoint.process.isAlive()) {
+        boolean disconnected = dropIfDisconnected(message);
+        if (disconnected || endpoint == null || !endpoint.process.isAlive()) {
             lost++;
             return;
         }

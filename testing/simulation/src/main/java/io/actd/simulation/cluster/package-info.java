@@ -1,4 +1,4 @@
-/** The machines of a simulated cluster, with their disks, clocks and network. They run the members of the product. */
+/** The hosts of a simulated cluster, with their disks, clocks and network. They run the production code of a member. */
 @NullMarked
 package io.actd.simulation.cluster;
 

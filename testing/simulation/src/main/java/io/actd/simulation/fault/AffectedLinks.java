@@ -7,17 +7,17 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
- * The links that have bad weather. A fault's argument has this number in its thousands, and the strength below.
+ * The links that a network fault affects. A fault's argument is {@code 1000 * number + strength}.
  *
- * @param number 0 for all links, 1 for all links of the machine, n from 2 on for the direction from the machine to the machine n
- *     - 1 places behind it
+ * @param number 0 for all links, 1 for all links of the host, n &ge; 2 for the direction from the host to the (n - 1)th
+ *     host after it
  */
 record AffectedLinks(int number) {
     private static final int STRENGTH_LIMIT = 1000;
     private static final int ALL = 0;
     private static final int OF_HOST = 1;
 
-    /** All links of the machine. */
+    /** All links of the host. */
     static final AffectedLinks HOST_LINKS = new AffectedLinks(OF_HOST);
 
     static AffectedLinks of(Fault fault) {
@@ -33,13 +33,13 @@ record AffectedLinks(int number) {
         return new AffectedLinks(drawn < 2 || members < 2 ? Math.min(drawn, OF_HOST) : 2 + random.nextInt(members - 1));
     }
 
-    /** The argument of a fault with these links and this strength. */
+    /** Encodes these links and a strength as the argument of a fault. */
     int argument(int strength) {
-        if (strength >= STRENGTH_LIMIT) throw new IllegalArgumentException("as strong as " + strength);
+        if (strength >= STRENGTH_LIMIT) throw new IllegalArgumentException("strength out of range: " + strength);
         return number * STRENGTH_LIMIT + strength;
     }
 
-    /** A filter for these links. It uses the present member ids of the machines. */
+    /** Returns a filter for these links, which looks up the hosts' current member ids. */
     Predicate<Link> links(Host target, List<Host> hosts) {
         if (number == ALL) return link -> true;
         if (number == OF_HOST) return link -> link.from() == target.memberId() || link.to() == target.memberId();

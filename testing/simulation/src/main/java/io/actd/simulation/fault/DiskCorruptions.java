@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flips bits on disks, one at a time, and acts as the operator when the member refuses to start. The operator replaces the member
- * if the cluster has enough others, or restores the files.
+ * Flips bits on disks, one at a time, and acts as the operator when the member then fails to start: it replaces the
+ * member if the cluster has enough other members, or restores the files.
  */
 public final class DiskCorruptions {
     private static final long MAX_REPAIR_NANOS = 2_000_000_000L;
 
     private enum Stage {
-        /** The damage is not noticed yet. */
+        /** The corruption has not been noticed yet. */
         CORRUPT,
         /** The operator is repairing it. */
         REPAIRING,
@@ -27,7 +27,7 @@ public final class DiskCorruptions {
         REPAIRED
     }
 
-    /** One flipped bit, and the way to repair it. */
+    /** One flipped bit, and how to repair it. */
     private static final class Corruption {
         final Host host;
         final boolean replace;
@@ -51,7 +51,11 @@ public final class DiskCorruptions {
     private final Consumer<Host> onUnrecoverable;
     private @Nullable Corruption last;
 
-    /** @param onUnrecoverable gets a machine whose member refuses to start with restored files */
+    /**
+     * Creates the injector.
+     *
+     * @param onUnrecoverable receives a host whose member fails to start even with restored files
+     */
     public DiskCorruptions(
             List<Host> hosts,
             MemberChanges changes,
@@ -67,12 +71,12 @@ public final class DiskCorruptions {
         this.onUnrecoverable = onUnrecoverable;
     }
 
-    /** True if no disk is damaged. */
+    /** Returns whether no disk is corrupt. */
     public boolean isIdle() {
         return hosts.stream().noneMatch(host -> host.disk().isCorrupt());
     }
 
-    /** True while the operator repairs the files of this machine; it must not be started then. */
+    /** Returns whether the operator is repairing this host's files; the host must not be started meanwhile. */
     public boolean isRepairing(Host host) {
         var corruption = last;
         return corruption != null
@@ -82,11 +86,11 @@ public final class DiskCorruptions {
     }
 
     /**
-     * Ends the member and flips a bit of its files.
+     * Stops the member and flips a bit in its files.
      *
-     * @param replace whether to replace the member if the cluster has enough others
+     * @param replace whether to replace the member if the cluster has enough other members
      * @param asLearner whether the new member joins as a learner first
-     * @param onStartRejected runs when the member has refused to start
+     * @param onStartRejected runs when the member has failed to start
      */
     void flip(Host host, ExitCause cause, boolean replace, boolean asLearner, Runnable onStartRejected) {
         boolean busy = !isIdle() || !changes.isIdle() || hosts.stream().anyMatch(Host::hasLostState);
@@ -95,11 +99,11 @@ public final class DiskCorruptions {
         if (host.disk().flipBit()) last = new Corruption(host, replace, asLearner, onStartRejected);
     }
 
-    /** A member has refused to start with damaged files. */
+    /** Starts the repair of a member that failed to start with corrupt files. */
     public void onStartRejected(Host host) {
         var corruption = last;
         if (corruption == null || corruption.host != host || corruption.stage == Stage.REPAIRING)
-            throw new IllegalStateException(host.name() + " is not damaged, or is being mended");
+            throw new IllegalStateException(host.name() + " is not corrupt, or is already being repaired");
         if (corruption.stage == Stage.REPAIRED) {
             onUnrecoverable.accept(host);
             return;
@@ -111,10 +115,13 @@ public final class DiskCorruptions {
                 && hosts.stream().noneMatch(DiskCorruptions::knowsTooFewVoters);
         if (replaceable && corruption.replace)
             changes.replaceCorrupt(host, corruption.asLearner, stability::onFaultEnded);
-        else process.after(random.nextLong(MAX_REPAIR_NANOS), "mend", () -> repair(corruption));
+        else process.after(random.nextLong(MAX_REPAIR_NANOS), "repair", () -> repair(corruption));
     }
 
-    /** A member whose identity was damaged in its first start comes back as a learner, and can not stand in for another yet. */
+    /**
+     * A member whose identity was corrupted during its first start rejoins as a learner, and cannot yet make up for a
+     * voter.
+     */
     private static boolean knowsTooFewVoters(Host host) {
         return host.describe(host.memberId()) instanceof Described description
                 && description.cluster().members().stream()

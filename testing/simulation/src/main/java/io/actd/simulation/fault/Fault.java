@@ -6,9 +6,9 @@ import java.util.Set;
 /**
  * One planned fault.
  *
- * @param atNanos time of its begin
- * @param host number of the machine that it hits, from 0; {@link #LEADER} for the leader at that time
- * @param durationNanos duration
+ * @param atNanos its start in virtual time
+ * @param host the index of the target host; {@link #LEADER} for the leader at that time
+ * @param durationNanos how long it lasts, for kinds that have a duration
  * @param argument its strength; the meaning depends on the kind
  */
 public record Fault(long atNanos, Kind kind, int host, long durationNanos, int argument) {
@@ -16,86 +16,95 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
 
     private static final Set<Kind> NEEDS_PEERS = EnumSet.range(Kind.ISOLATE, Kind.MOVE_LEADER);
 
+    /** The kinds of faults. "This number" is the fault's argument. */
     public enum Kind {
-        /** The process is killed with {@code kill -9}, and started again soon after. */
+        /** The process is killed with {@code kill -9}, and restarted soon after. */
         KILL,
-        /** The machine loses power and unsynced data. Counts only if data were lost. */
+        /** The host loses power and unsynced data. Counts only if data was lost. */
         POWER_LOSS,
-        /** All machines lose power at once. Counts only if one of them lost data. */
+        /** All hosts lose power at once. Counts only if one of them lost data. */
         POWER_LOSS_OF_ALL,
-        /** The process dies when it next reaches the failpoint with this number. With even numbers it also loses power. */
+        /**
+         * The process crashes when it next reaches the failpoint whose index is half this number. With an even number
+         * the host also loses power.
+         */
         CRASH_AT_FAILPOINT,
         /**
-         * The process dies at the disk's operation with this number, counted from the empty disk: during a first start, now or
-         * when the machine next has an empty disk. With even numbers it also loses power.
+         * The process crashes at the disk operation with this number, counted from the empty disk: during a first
+         * start, now or when the host next has an empty disk. With an even number the host also loses power.
          */
         CRASH_IN_FIRST_START,
-        /** The process stands still ({@code SIGSTOP}). */
+        /** The process is paused ({@code SIGSTOP}). */
         PAUSE,
         /** Syncs take up to this number of milliseconds longer. */
         SLOW_DISK,
         /** The wall clock jumps by this number of seconds. */
         CLOCK_JUMP,
-        /** The process starts again with a clock that is too fast or slow by this number of thousandths. */
+        /** The process restarts with a clock that is fast or slow by this number of thousandths. */
         CLOCK_DRIFT,
-        /** All messages to and from the machine are lost. */
+        /** All messages to and from the host are lost. */
         ISOLATE,
-        /** All messages to the machine are lost. */
+        /** All messages to the host are lost. */
         ISOLATE_INBOUND,
-        /** All messages from the machine are lost. */
+        /** All messages from the host are lost. */
         ISOLATE_OUTBOUND,
         /**
-         * Messages between the machine and its neighbour are lost. With argument 1 only those from the machine to the neighbour,
-         * with 2 only those from the neighbour to the machine.
+         * Messages between the host and its neighbour are lost. With argument 1 only those from the host to the neighbour,
+         * with 2 only those from the neighbour to the host.
          */
         DISCONNECT_PAIR,
         /**
-         * All messages between two sides are lost. One side is the machine with those machines behind it whose bits are set in
+         * All messages between two sides are lost. One side is the host plus those hosts after it whose bits are set in
          * the argument; the other side is the rest.
          */
         SPLIT,
-        /** As {@link #SPLIT}, but only messages from the machine's side are lost. */
+        /** As {@link #SPLIT}, but only messages from the host's side are lost. */
         SPLIT_ONE_WAY,
-        /** Members receive messages only from their two neighbours; if the argument is odd, only from the one before. */
+        /**
+         * Members receive messages only from their two neighbours; if the argument is odd, only from their predecessor.
+         */
         RING,
-        /** On {@link AffectedLinks some links}, this number of a thousand messages are lost; some come twice or overtake others. */
+        /**
+         * On {@link AffectedLinks some links}, this number of a thousand messages are lost; others are duplicated or
+         * reordered.
+         */
         LOSSY,
         /** Messages on {@link AffectedLinks some links} take up to this number of milliseconds longer. */
         SLOW_NET,
-        /** The leader hands leadership to the machine. Counts when the machine leads. */
+        /** The leader transfers leadership to the host. Counts when the transfer succeeds. */
         MOVE_LEADER,
-        /** The machine's member is removed. Counts when that is done. */
+        /** The host's member is removed. Counts when that is done. */
         MEMBER_LEAVES,
-        /** A spare machine joins with an empty disk, first as a learner if the argument is even. */
+        /** A spare host joins with an empty disk, first as a learner if the argument is even. */
         MEMBER_JOINS,
-        /** The machine's member is removed, and a new member joins on it, first as a learner if the argument is even. */
+        /** The host's member is removed, and a new member joins on it, first as a learner if the argument is even. */
         MEMBER_REPLACED,
-        /** This number of a thousand operations of the disk fail. Counts when the member has stopped because of it. */
+        /** This number of a thousand disk operations fail. Counts when the member has exited because of it. */
         DISK_ERRORS,
         /** The disk has only this number of free bytes. */
         DISK_FULL,
-        /** The process ends, and a bit of its files is flipped. Counts when the member refuses to start with them. */
-        FLIPPED_BIT,
-        /** The machine's disk is replaced by an empty one for good. Counts when its member votes again. */
-        DISK_LOST,
         /**
-         * The disks of a majority are replaced by empty ones for a while; then all machines have their own disks again.
+         * The process is stopped, and a bit in its files is flipped. Counts when the member fails to start with them.
          */
+        FLIPPED_BIT,
+        /** The host's disk is permanently replaced by an empty one. Counts when its member votes again. */
+        DISK_LOST,
+        /** The disks of a majority are temporarily replaced by empty ones; then all hosts get their own disks back. */
         DISKS_MISSING,
         /**
-         * The machine's disk is reset to its content at the begin of the fault. Counts when its member votes again. Only the
-         * leader knows which acknowledged entries are lost, so the leader must not end meanwhile.
+         * The host's disk is rolled back to its content at the start of the fault. Counts when its member votes again.
+         * Only the leader knows which acknowledged entries are lost, so the leader must not change meanwhile.
          */
         DISK_ROLLBACK,
-        /** A second process runs with a copy of the machine's disk, at another address. */
+        /** A second process runs with a copy of the host's disk, at another address. */
         DISK_CLONED,
-        /** The process ends, and is started again only after the duration. */
+        /** The process is killed, and restarted only after the duration. */
         OFF,
-        /** All calls of clients to the machine are lost; messages of other members arrive. */
+        /** All client calls to the host are lost; peer messages arrive. */
         DROP_CLIENT_CALLS
     }
 
-    /** True if the fault makes sense in a cluster of one member. */
+    /** Returns whether the fault applies to a single-member cluster. */
     boolean fitsOneMember() {
         return !NEEDS_PEERS.contains(kind)
                 && kind != Kind.DISK_LOST
@@ -104,17 +113,14 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
                 && kind != Kind.DISK_ROLLBACK;
     }
 
-    /** The same fault at another machine. */
     Fault onHost(int newHost) {
         return new Fault(atNanos, kind, newHost, durationNanos, argument);
     }
 
-    /** The same fault with another strength. */
     Fault withArgument(int newArgument) {
         return new Fault(atNanos, kind, host, durationNanos, newArgument);
     }
 
-    /** The same fault, {@code nanos} later. */
     Fault delayedBy(long nanos) {
         return new Fault(atNanos + nanos, kind, host, durationNanos, argument);
     }

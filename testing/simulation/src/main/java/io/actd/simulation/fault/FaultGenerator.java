@@ -8,19 +8,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Draws random faults. */
+/** Generates random faults. */
 public final class FaultGenerator {
     private static final long UNTIL_HEALED_NANOS = 3_600_000_000_000L;
 
     /** A little more than the number of disk operations until a new member serves. */
     private static final int FIRST_START_DISK_OPERATIONS = 80;
 
-    /** Drawn last, so that old seeds without these faults still give the same simulations. */
+    /** Drawn last, so that seeds without these faults are not affected by them. */
     private static final List<Kind> DISK_KINDS = List.of(Kind.DISK_ERRORS, Kind.DISK_FULL, Kind.FLIPPED_BIT);
 
     /**
-     * Faults of a minority that the majority must tolerate for any time. Lost messages are not among them: a leader with lossy
-     * links keeps leading, and then calls may take any time.
+     * Faults of a minority that the majority must tolerate indefinitely. Message loss is not among them: a leader with
+     * lossy links stays leader, and calls may then take arbitrarily long.
      */
     private static final List<Kind> MINORITY_KINDS = List.of(
             Kind.ISOLATE,
@@ -36,7 +36,7 @@ public final class FaultGenerator {
 
     private static final List<Kind> DISK_LOSS_KINDS = List.of(Kind.DISK_LOST, Kind.DISKS_MISSING, Kind.DISK_CLONED);
 
-    /** Faults that leave the leader where it is. Only the leader knows what a disk that was put back has acknowledged. */
+    /** Faults that do not change the leader, which alone knows what a rolled-back disk had acknowledged. */
     private static final List<Kind> ROLLBACK_KINDS =
             List.of(Kind.DISK_ROLLBACK, Kind.SLOW_NET, Kind.SLOW_DISK, Kind.CLOCK_JUMP);
 
@@ -48,7 +48,7 @@ public final class FaultGenerator {
 
     private FaultGenerator() {}
 
-    /** A mix of faults over that time: a few with some seeds, many with others, or only one kind. */
+    /** Returns a mix of faults for that duration: few for some seeds, many for others, or only one kind. */
     public static List<Fault> mixed(SplittableRandom random, int members, Duration duration) {
         var kinds = randomSubset(GENERAL_KINDS, random);
         long meanGapNanos = 1_000_000_000L + random.nextLong(9_000_000_000L);
@@ -61,7 +61,7 @@ public final class FaultGenerator {
         return faults;
     }
 
-    /** Storms: some seconds with so many faults that the cluster can not recover between them. */
+    /** Returns bursts: a few seconds with so many faults that the cluster cannot recover between them. */
     private static List<Fault> bursts(int members, Duration duration, SplittableRandom random) {
         var faults = new ArrayList<Fault>();
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
@@ -74,7 +74,7 @@ public final class FaultGenerator {
         return faults;
     }
 
-    /** Deaths during first starts, from the beginning on, so that they hit founders; machines that join later are hit as well. */
+    /** Returns crashes that are armed at time 0, so that they hit initial members as well as hosts that join later. */
     private static List<Fault> firstStartCrashes(int members, SplittableRandom random) {
         var faults = new ArrayList<Fault>();
         for (int host = 0; host < members; host++) {
@@ -84,14 +84,17 @@ public final class FaultGenerator {
         return faults;
     }
 
-    /** In one of four seeds: disks that are lost for good, a majority of disks that is missing for a while, or copied disks. */
+    /**
+     * Returns, for one seed in four, disks that are lost permanently, a majority of disks that is missing temporarily,
+     * or cloned disks.
+     */
     public static List<Fault> lostDisks(SplittableRandom random, int members, Duration duration) {
         if (random.nextInt(4) != 0) return List.of();
         long meanGapNanos = 2_000_000_000L + random.nextLong(18_000_000_000L);
         return draw(randomSubset(DISK_LOSS_KINDS, random), meanGapNanos, members, duration, random);
     }
 
-    /** Disks that are put back to an earlier state, with other faults that the leader survives. */
+    /** Returns disk rollbacks, mixed with faults that do not change the leader. */
     public static List<Fault> diskRollbacks(SplittableRandom random, int members, Duration duration) {
         long meanGapNanos = 1_000_000_000L + random.nextLong(4_000_000_000L);
         var faults = new ArrayList<Fault>();
@@ -103,7 +106,7 @@ public final class FaultGenerator {
         return faults;
     }
 
-    /** Machines that join one after the other, first as learners or directly as voters. */
+    /** Returns one join for each spare host, first as a learner or directly as a voter. */
     public static List<Fault> growth(SplittableRandom random, int spares, Duration duration) {
         var joins = new ArrayList<Fault>();
         long gapNanos = duration.toNanos() / (spares + 1);
@@ -114,7 +117,7 @@ public final class FaultGenerator {
         return joins;
     }
 
-    /** The largest clock drift of these faults, e.g. 0.01 for one percent. */
+    /** Returns the largest clock drift of these faults, e.g. 0.01 for one percent. */
     public static double maxClockDrift(List<Fault> faults) {
         return faults.stream()
                 .filter(fault -> fault.kind() == Kind.CLOCK_DRIFT)
@@ -123,7 +126,7 @@ public final class FaultGenerator {
                 .orElse(0);
     }
 
-    /** In one of four seeds: faults of a minority that begin at that time, while everything else heals. */
+    /** Returns, for one seed in four, faults of a minority that start at {@code from}, when all other faults heal. */
     public static List<Fault> ofMinority(SplittableRandom random, int hosts, Duration from) {
         var faults = new ArrayList<Fault>();
         int maxFaults = random.nextInt(4) == 0 ? (hosts - 1) / 2 : 0;
@@ -137,8 +140,8 @@ public final class FaultGenerator {
     }
 
     /**
-     * A strength with which calls are still answered if the affected member keeps leading. For example, some slow syncs in a row
-     * must not take an election timeout, because the leader would then hand over.
+     * Picks a strength at which calls still succeed if the affected member stays leader. For example, a few slow syncs
+     * in a row must not add up to an election timeout, because the leader would then transfer leadership.
      */
     private static int tolerableArgument(Kind kind, SplittableRandom random) {
         return switch (kind) {

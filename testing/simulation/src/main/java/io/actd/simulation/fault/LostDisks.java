@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Faults in which disks are lost, and the operator only starts the processes again. Either a majority still has its disks, so
- * that the cluster can repair itself, or it has not, and the cluster must wait until the disks are back.
+ * Injects disk losses after which the operator only restarts the processes. If a majority still has its disks, the
+ * cluster repairs itself; otherwise it must wait until the disks are back.
  */
 public final class LostDisks {
     private static final long POLL_NANOS = 100_000_000L;
@@ -35,16 +35,16 @@ public final class LostDisks {
         this.process = new VirtualProcess("lost", queue, 1);
     }
 
-    /** True if every member that lost its disk votes again. */
+    /** Returns whether every member that lost its disk votes again. */
     public boolean isIdle() {
         return hosts.stream().noneMatch(Host::hasLostState);
     }
 
-    /** Loses a machine's disk for good, if a majority keeps its disks. */
+    /** Permanently loses a host's disk, provided that a majority keeps its disks. */
     void lose(Host host, Runnable onRecovered) {
         var members = members();
         long withoutState = members.stream().filter(Host::hasLostState).count();
-        // Founders know only each other: without any founder's disk they would found a new cluster.
+        // Initial members know only each other: if none had its disk, they would bootstrap a new cluster.
         boolean lastInitialMember = members.stream().noneMatch(other -> other.isInitialMember() && other != host);
         boolean tolerable = 2 * (withoutState + 1) < members.size() && !lastInitialMember;
         if (!tolerable || !isOperatorIdle() || !host.isInService() || host.hasLostState()) return;
@@ -53,7 +53,7 @@ public final class LostDisks {
         awaitVote(host, onRecovered);
     }
 
-    /** Resets a follower's disk to an earlier state. Its leader knows how much the follower had acknowledged. */
+    /** Rolls a follower's disk back to an earlier state. Its leader knows how much the follower had acknowledged. */
     void rollBack(Host host, Runnable rollBack, Runnable onRecovered) {
         var api = host.api();
         if (!isIdle() || !isOperatorIdle() || api == null || api.status().isLeader()) return;
@@ -74,9 +74,9 @@ public final class LostDisks {
     }
 
     /**
-     * Replaces the disks of a majority by empty ones, beginning with this machine. Running the result brings all disks back. Does
-     * nothing if no founder would keep its disk, because founders without disks ask only each other, and would found a new
-     * cluster.
+     * Replaces the disks of a majority by empty ones, starting with this host, and returns the action that restores
+     * them. Does nothing if no initial member would keep its disk, because initial members without disks query only
+     * each other, and would bootstrap a new cluster.
      */
     Optional<Runnable> loseMajority(Host first) {
         var members = members();
@@ -85,8 +85,8 @@ public final class LostDisks {
         var targets = IntStream.rangeClosed(from, from + members.size() / 2)
                 .mapToObj(i -> members.get(i % members.size()))
                 .toList();
-        // Before the cluster has served, the empty disks could found it. They would be lost when the old disks are
-        // back.
+        // Before the cluster has served, the empty disks could bootstrap it, and their data would be lost when the old
+        // disks are back.
         if (members.stream()
                 .noneMatch(host -> host.isInitialMember() && host.isActiveVoter() && !targets.contains(host)))
             return Optional.empty();
@@ -99,7 +99,7 @@ public final class LostDisks {
         return hosts.stream().filter(Host::isInService).toList();
     }
 
-    /** True if no change of members and no repair is running. */
+    /** Returns whether no membership change and no repair is in progress. */
     private boolean isOperatorIdle() {
         return changes.isIdle() && corruptions.isIdle();
     }

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The operator that adds and removes members, one at a time. It removes a member for ever and wipes its machine, or adds a wiped
- * machine as a new member, first as a learner or directly as a voter. It repeats each request, at random members, until the
- * change is done.
+ * The operator that adds and removes members, one at a time. It removes a member permanently and wipes its host, or
+ * adds a wiped host as a new member, first as a learner or directly as a voter. It retries each request on random
+ * members until the change is applied.
  */
 public final class MemberChanges {
     private static final long RETRY_NANOS = 700_000_000L;
@@ -38,30 +38,30 @@ public final class MemberChanges {
         this.process = new VirtualProcess("op", queue, 1);
     }
 
-    /** True if no change is running. */
+    /** Returns whether no change is in progress. */
     public boolean isIdle() {
         return !busy;
     }
 
-    /** Removes the machine's member, if there are other voters. */
+    /** Removes the host's member, if there are other voters. */
     void leave(Host host, Runnable done) {
         if (tryBegin(host.isInService() && voters() > 1)) remove(host, () -> finish(done));
     }
 
-    /** Adds a machine that is out of service, if there is one. */
+    /** Adds a host that is out of service, if there is one. */
     void join(boolean asLearner, Runnable done) {
         var spare = hosts.stream().filter(host -> !host.isInService()).findFirst();
         if (tryBegin(spare.isPresent() && voters() > 0)) add(spare.orElseThrow(), asLearner, () -> finish(done));
     }
 
-    /** Removes the machine's member, and adds the machine again with an empty disk. */
+    /** Removes the host's member, and adds the host again with an empty disk. */
     void replace(Host host, boolean asLearner, Runnable done) {
         if (tryBegin(host.isInService() && voters() > 1)) remove(host, () -> add(host, asLearner, () -> finish(done)));
     }
 
     /** Replaces a member that no longer starts, even while there is no leader. */
     void replaceCorrupt(Host host, boolean asLearner, Runnable done) {
-        if (busy) throw new IllegalStateException("another change is under way");
+        if (busy) throw new IllegalStateException("another change is in progress");
         busy = true;
         stability.onFaultStarted();
         remove(host, () -> add(host, asLearner, () -> finish(done)));
@@ -91,7 +91,7 @@ public final class MemberChanges {
         return 0;
     }
 
-    // ---- out
+    // ---- removing
 
     private void remove(Host host, Runnable then) {
         long id = host.memberId();
@@ -100,8 +100,8 @@ public final class MemberChanges {
     }
 
     /**
-     * A removed member ends by itself when it learns of its removal; otherwise it is killed here. This must not be too early:
-     * with two voters, the other voter must first learn from the removed member that it is alone.
+     * A removed member exits when it learns of its removal; otherwise it is killed here. This must not happen too
+     * early: with two voters, the remaining one must first learn from the removed member that the removal is committed.
      */
     private void decommissionLater(Host host, Runnable then) {
         process.after(DECOMMISSION_DELAY_NANOS + random.nextLong(DECOMMISSION_DELAY_NANOS), "retire", () -> {
@@ -111,7 +111,7 @@ public final class MemberChanges {
         });
     }
 
-    // ---- in
+    // ---- adding
 
     private void add(Host host, boolean asLearner, Runnable then) {
         long id = nextId++;
@@ -135,21 +135,21 @@ public final class MemberChanges {
         });
     }
 
-    /** The id of the member that runs on this machine, if the cluster knows it; otherwise the given one. */
+    /** Returns the id of the member on this host if the cluster knows it; otherwise {@code fallback}. */
     private static long currentId(Host host, long fallback) {
         var api = host.api();
         return api != null && api.state().membership().contains(api.memberId()) ? api.memberId() : fallback;
     }
 
     /**
-     * Requests a change. If the leader of two voters is to be removed, it first hands over the leadership. Otherwise, if the
-     * other voter is down at that time, it would wait for ever for the vote of the removed member.
+     * Requests a change. If the leader of two voters is to be removed, it first transfers leadership. Otherwise the
+     * other voter, if it is down at that time, would wait forever for the vote of the removed member.
      */
     private static void request(MemberApi api, MemberChange change) {
         var voters = api.state().membership().voters();
         var status = api.status();
         if (change instanceof MemberChange.Remove(long id) && voters.size() == 2 && status.leader() == id) {
-            if (!status.isLeader()) return; // a later attempt asks the leader
+            if (!status.isLeader()) return; // a later attempt will reach the leader
             for (long voter : voters) if (voter != id) api.transferLeadership(voter, outcome -> {});
         } else {
             api.changeMembers(change, outcome -> {});
@@ -167,9 +167,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Requests the change again and again until a member has applied it. It checks this at the peer ports, because a member may
-     * not serve clients: if a single member has added a second voter and loses power, it serves only after that voter has
-     * started.
+     * Retries the change until some member has applied it. Checks this through the peer ports, because a member may not
+     * be serving clients: if a single member has added a second voter and loses power, it serves only after that voter
+     * has started.
      *
      * @param memberId the member that is changed
      */

@@ -18,12 +18,12 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the planned faults, and ends them when their time is over or when everything heals. */
+/** Injects the planned faults, and heals each after its duration, or all at once on request. */
 public final class Nemesis {
     /**
-     * The failpoints at which a process can die, from the table in {@code docs/design/failpoints.md}. Only {@code wal-in-sync} is
-     * missing: a death there is the same as one at {@code wal-after-write-before-sync}. It exists for slow syncs, which are
-     * {@link Fault.Kind#SLOW_DISK} here.
+     * The failpoints at which a process can crash, from the table in {@code docs/design/failpoints.md}. Only
+     * {@code wal-in-sync} is missing: a crash there equals one at {@code wal-after-write-before-sync}. It exists for
+     * slow syncs, which are {@link Fault.Kind#SLOW_DISK} here.
      */
     public static final List<String> FAILPOINTS = List.of(
             "wal-before-create-rename",
@@ -72,7 +72,11 @@ public final class Nemesis {
     private long clusterWideLosses;
     private boolean finished;
 
-    /** @param stability hears of all faults */
+    /**
+     * Creates a nemesis without faults.
+     *
+     * @param stability is notified of all faults
+     */
     public Nemesis(
             List<Host> hosts,
             SimulatedNetwork network,
@@ -91,7 +95,7 @@ public final class Nemesis {
         this.process = new VirtualProcess("!", queue, 1);
     }
 
-    /** Schedules all faults. Those with time 0 begin now, before any machine starts. */
+    /** Schedules all faults. Those at time 0 start immediately, before any host does. */
     public void schedule(List<Fault> faults) {
         for (var fault : faults) {
             if (fault.atNanos() == 0) begin(fault);
@@ -99,25 +103,25 @@ public final class Nemesis {
         }
     }
 
-    /** How often each kind took effect; a fault with a duration counts at its end. */
+    /** Returns how often each kind took effect; a fault with a duration counts when it heals. */
     public Map<Fault.Kind, Integer> effectiveFaults() {
         return effectiveFaults;
     }
 
-    /** How often a process died at each failpoint, without failpoints at which none did. */
+    /** Returns how often a process crashed at each failpoint; failpoints without a crash are absent. */
     public Map<String, Integer> crashes() {
         return crashes;
     }
 
-    /** How often a single machine lost data in a power loss, planned or at a failpoint. */
+    /** Returns how often a single host lost data in a power loss, planned or at a failpoint. */
     public long singleHostPowerLosses() {
         return hosts.stream()
-                        .mapToLong(target -> target.disk().lossyPowerFailures())
+                        .mapToLong(host -> host.disk().lossyPowerFailures())
                         .sum()
                 - clusterWideLosses;
     }
 
-    /** Ends all faults, and begins no more. */
+    /** Heals all faults, and starts no more. */
     public void healAll() {
         finished = true;
         undoAll();
@@ -131,10 +135,10 @@ public final class Nemesis {
     }
 
     /**
-     * Ends all faults, begins those of {@code minority}, which last, and then begins no more. It spares machines without a
-     * member, and never hits more than a minority.
+     * Heals all faults, starts the lasting faults of {@code minority}, and then starts no more. It skips hosts without
+     * a member, and never affects more than a minority.
      *
-     * @return the machines without faults, which can all reach each other
+     * @return the healthy hosts, which can all reach each other
      */
     public List<Host> healAllBut(List<Fault> minority) {
         undoAll();
@@ -142,11 +146,11 @@ public final class Nemesis {
         var affected = new LinkedHashSet<Host>();
         var disconnected = new HashSet<Host>();
         for (var fault : minority) {
-            var target = target(fault);
-            if (target == null || !members.contains(target) || 2 * (affected.size() + 1) >= members.size()) continue;
-            affected.add(target);
-            if (fault.kind() == Fault.Kind.DISCONNECT_PAIR) disconnected.add(neighbour(target));
-            begin(fault.onHost(hosts.indexOf(target)));
+            var host = target(fault);
+            if (host == null || !members.contains(host) || 2 * (affected.size() + 1) >= members.size()) continue;
+            affected.add(host);
+            if (fault.kind() == Fault.Kind.DISCONNECT_PAIR) disconnected.add(neighbour(host));
+            begin(fault.onHost(hosts.indexOf(host)));
         }
         finished = true;
         return members.stream()
@@ -155,47 +159,47 @@ public final class Nemesis {
     }
 
     private void begin(Fault fault) {
-        var target = target(fault);
-        if (finished || target == null) return;
+        var host = target(fault);
+        if (finished || host == null) return;
         stability.recordDisturbance();
-        queue.trace().event(queue.now(), "!", fault + " at " + target.name());
+        queue.trace().event(queue.now(), "!", fault + " at " + host.name());
         boolean effect =
                 switch (fault.kind()) {
-                    case KILL -> target.stop(ExitCause.KILLED);
-                    case POWER_LOSS -> target.stop(ExitCause.POWER_LOST);
+                    case KILL -> host.stop(ExitCause.KILLED);
+                    case POWER_LOSS -> host.stop(ExitCause.POWER_LOST);
                     case POWER_LOSS_OF_ALL -> powerOffAll();
-                    case CRASH_AT_FAILPOINT -> crashAt(target, fault);
-                    case CRASH_IN_FIRST_START -> crashInFirstStart(target, fault);
-                    case OFF -> switchOff(target, fault);
-                    case DROP_CLIENT_CALLS -> dropCalls(target, fault);
-                    case PAUSE -> pause(target, fault);
-                    case SLOW_DISK -> slowDisk(target, fault);
-                    case DISK_ERRORS -> failDisk(target, fault);
-                    case DISK_FULL -> fillDisk(target, fault);
-                    case FLIPPED_BIT -> countsLater(() -> flipBit(target, fault));
-                    case DISK_LOST -> countsLater(() -> lostDisks.lose(target, () -> count(fault)));
-                    case DISKS_MISSING -> loseDisksTemporarily(target, fault);
-                    case DISK_CLONED -> cloneDisk(target, fault);
-                    case DISK_ROLLBACK -> countsLater(() -> rollBackLater(target, fault));
-                    case CLOCK_JUMP -> jumpClock(target, fault.argument());
-                    case CLOCK_DRIFT -> driftClock(target, fault.argument());
+                    case CRASH_AT_FAILPOINT -> crashAt(host, fault);
+                    case CRASH_IN_FIRST_START -> crashInFirstStart(host, fault);
+                    case OFF -> switchOff(host, fault);
+                    case DROP_CLIENT_CALLS -> dropCalls(host, fault);
+                    case PAUSE -> pause(host, fault);
+                    case SLOW_DISK -> slowDisk(host, fault);
+                    case DISK_ERRORS -> failDisk(host, fault);
+                    case DISK_FULL -> fillDisk(host, fault);
+                    case FLIPPED_BIT -> countsLater(() -> flipBit(host, fault));
+                    case DISK_LOST -> countsLater(() -> lostDisks.lose(host, () -> count(fault)));
+                    case DISKS_MISSING -> loseDisksTemporarily(host, fault);
+                    case DISK_CLONED -> cloneDisk(host, fault);
+                    case DISK_ROLLBACK -> countsLater(() -> rollBackLater(host, fault));
+                    case CLOCK_JUMP -> jumpClock(host, fault.argument());
+                    case CLOCK_DRIFT -> driftClock(host, fault.argument());
                     case ISOLATE, ISOLATE_INBOUND, ISOLATE_OUTBOUND, DISCONNECT_PAIR, SPLIT, SPLIT_ONE_WAY, RING ->
-                        partition(fault, target);
+                        partition(fault, host);
                     case LOSSY ->
-                        degradeNetwork(fault, target, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
+                        degradeNetwork(fault, host, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
                     case SLOW_NET ->
                         degradeNetwork(
-                                fault, target, new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
-                    case MOVE_LEADER -> moveLeader(target, fault);
-                    case MEMBER_LEAVES -> countsLater(() -> changes.leave(target, () -> count(fault)));
+                                fault, host, new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
+                    case MOVE_LEADER -> moveLeader(host, fault);
+                    case MEMBER_LEAVES -> countsLater(() -> changes.leave(host, () -> count(fault)));
                     case MEMBER_JOINS -> countsLater(() -> changes.join(fault.argument() % 2 == 0, () -> count(fault)));
                     case MEMBER_REPLACED ->
-                        countsLater(() -> changes.replace(target, fault.argument() % 2 == 0, () -> count(fault)));
+                        countsLater(() -> changes.replace(host, fault.argument() % 2 == 0, () -> count(fault)));
                 };
         if (effect) count(fault);
     }
 
-    /** Begins a fault that counts itself later, when it has taken effect. */
+    /** Starts a fault that counts itself later, once it has taken effect. */
     private static boolean countsLater(Runnable begin) {
         begin.run();
         return false;
@@ -209,14 +213,14 @@ public final class Nemesis {
         return fault.host() == Fault.LEADER ? leader() : hosts.get(fault.host());
     }
 
-    private Host neighbour(Host target) {
-        return hosts.get((hosts.indexOf(target) + 1) % hosts.size());
+    private Host neighbour(Host host) {
+        return hosts.get((hosts.indexOf(host) + 1) % hosts.size());
     }
 
     private @Nullable Host leader() {
-        for (var target : hosts) {
-            var api = target.api();
-            if (api != null && api.status().isLeader()) return target;
+        for (var host : hosts) {
+            var api = host.api();
+            if (api != null && api.status().isLeader()) return host;
         }
         return null;
     }
@@ -233,7 +237,10 @@ public final class Nemesis {
         });
     }
 
-    /** Ends the fault in time. It counts only if {@code evidence} has grown by then, which shows that it took effect. */
+    /**
+     * Heals the fault after its duration. It counts only if {@code evidence} has grown by then, which shows that it
+     * took effect.
+     */
     private boolean undoAfter(Fault fault, LongSupplier evidence, Runnable undo) {
         long before = evidence.getAsLong();
         undoAfter(fault, () -> {
@@ -243,10 +250,10 @@ public final class Nemesis {
         return false;
     }
 
-    /** Ends all machines by a power loss; counts if at least one has lost data. */
+    /** Cuts the power of all hosts; counts if at least one has lost data. */
     private boolean powerOffAll() {
         long withLostData = hosts.stream()
-                .filter(target -> target.stop(ExitCause.POWER_LOST))
+                .filter(host -> host.stop(ExitCause.POWER_LOST))
                 .count();
         clusterWideLosses += withLostData;
         return withLostData > 0;
@@ -259,115 +266,115 @@ public final class Nemesis {
         return true;
     }
 
-    private boolean cloneDisk(Host target, Fault fault) {
-        var copy = target.startClone();
+    private boolean cloneDisk(Host host, Fault fault) {
+        var copy = host.startClone();
         if (copy == null) return false;
         undoAfter(fault, copy::kill);
         return true;
     }
 
-    private void rollBackLater(Host target, Fault fault) {
-        var rollBack = target.backUpDisk();
-        process.after(fault.durationNanos(), "image", () -> lostDisks.rollBack(target, rollBack, () -> count(fault)));
+    private void rollBackLater(Host host, Fault fault) {
+        var rollBack = host.backUpDisk();
+        process.after(fault.durationNanos(), "image", () -> lostDisks.rollBack(host, rollBack, () -> count(fault)));
     }
 
     /**
-     * Counts when the process has died there. Failpoints of repairs need a torn log, which only a power loss during a write
-     * leaves.
+     * Counts when the process has crashed there. The repair failpoints need a torn WAL, which only a power loss during
+     * a write leaves.
      */
-    private boolean crashAt(Host target, Fault fault) {
+    private boolean crashAt(Host host, Fault fault) {
         int number = fault.argument();
         var cause = number % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         var failpoint = FAILPOINTS.get(number / 2 % FAILPOINTS.size());
-        if (failpoint.contains("-repair-")) tearWrites(target, fault, TORN_WRITE_ATTEMPTS);
-        crashAt(target, failpoint, cause, fault);
+        if (failpoint.contains("-repair-")) tearWrites(host, fault, TORN_WRITE_ATTEMPTS);
+        crashAt(host, failpoint, cause, fault);
         return false;
     }
 
-    /** Counts when the process has died at that operation. */
-    private boolean crashInFirstStart(Host target, Fault fault) {
+    /** Counts when the process has crashed at that operation. */
+    private boolean crashInFirstStart(Host host, Fault fault) {
         var cause = fault.argument() % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
-        target.crashInFirstStart(fault.argument(), cause, () -> count(fault));
+        host.crashInFirstStart(fault.argument(), cause, () -> count(fault));
         return false;
     }
 
-    /** Causes several power losses during writes, because not each leaves a torn log. */
-    private void tearWrites(Host target, Fault fault, int times) {
-        target.crashAt(TORN_WRITE_FAILPOINT, ExitCause.POWER_LOST, () -> {
+    /** Causes several power losses during writes, because not every one leaves a torn WAL. */
+    private void tearWrites(Host host, Fault fault, int times) {
+        host.crashAt(TORN_WRITE_FAILPOINT, ExitCause.POWER_LOST, () -> {
             crashes.merge(TORN_WRITE_FAILPOINT, 1, Integer::sum);
             count(fault);
-            if (times > 1) tearWrites(target, fault, times - 1);
+            if (times > 1) tearWrites(host, fault, times - 1);
         });
     }
 
-    private void crashAt(Host target, String failpoint, ExitCause cause, Fault fault) {
-        target.crashAt(failpoint, cause, () -> {
+    private void crashAt(Host host, String failpoint, ExitCause cause, Fault fault) {
+        host.crashAt(failpoint, cause, () -> {
             crashes.merge(failpoint, 1, Integer::sum);
             count(fault);
         });
     }
 
-    private boolean pause(Host target, Fault fault) {
-        var paused = target.process();
+    private boolean pause(Host host, Fault fault) {
+        var paused = host.process();
         if (paused == null || paused.isPaused()) return false;
         paused.pause();
         return undoAfter(fault, paused::parkedTasks, paused::resume);
     }
 
-    private boolean switchOff(Host target, Fault fault) {
-        target.setPoweredOff(true);
-        boolean wasRunning = target.stop(ExitCause.KILLED);
+    private boolean switchOff(Host host, Fault fault) {
+        host.setPoweredOff(true);
+        boolean wasRunning = host.stop(ExitCause.KILLED);
         undoAfter(fault, () -> {
-            target.setPoweredOff(false);
-            if (!target.isRunning() && target.shouldRun()) target.start();
+            host.setPoweredOff(false);
+            if (!host.isRunning() && host.shouldRun()) host.start();
         });
         return wasRunning;
     }
 
-    private boolean dropCalls(Host target, Fault fault) {
-        target.dropClientCalls(true);
-        return undoAfter(fault, target::droppedCalls, () -> target.dropClientCalls(false));
+    private boolean dropCalls(Host host, Fault fault) {
+        host.dropClientCalls(true);
+        return undoAfter(fault, host::droppedCalls, () -> host.dropClientCalls(false));
     }
 
-    private boolean slowDisk(Host target, Fault fault) {
-        var undo = target.disk().slowBy(fault.argument() * 1_000_000L);
-        return undoAfter(fault, target.disk()::slowSyncs, undo);
+    private boolean slowDisk(Host host, Fault fault) {
+        var undo = host.disk().slowBy(fault.argument() * 1_000_000L);
+        return undoAfter(fault, host.disk()::slowSyncs, undo);
     }
 
-    /** Counts when the member has stopped itself because of it. */
-    private boolean failDisk(Host target, Fault fault) {
-        var undo = target.disk().fail(fault.argument());
-        return undoAfter(fault, target::diskErrorExits, undo);
+    /** Counts when the member has exited because of it. */
+    private boolean failDisk(Host host, Fault fault) {
+        var undo = host.disk().fail(fault.argument());
+        return undoAfter(fault, host::diskErrorExits, undo);
     }
 
-    /** Counts if a write did not find the space it needed. */
-    private boolean fillDisk(Host target, Fault fault) {
-        var undo = target.disk().fill(fault.argument());
-        return undoAfter(fault, target.disk()::noSpaceErrors, undo);
+    /** Counts if a write failed for lack of space. */
+    private boolean fillDisk(Host host, Fault fault) {
+        var undo = host.disk().fill(fault.argument());
+        return undoAfter(fault, host.disk()::noSpaceErrors, undo);
     }
 
-    /** Counts when the member has refused to start. */
-    private void flipBit(Host target, Fault fault) {
+    /** Counts when the member has failed to start. */
+    private void flipBit(Host host, Fault fault) {
         int drawn = fault.argument();
         var cause = drawn % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
-        corruptions.flip(target, cause, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
+        corruptions.flip(host, cause, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
     }
 
-    private static boolean jumpClock(Host target, int seconds) {
-        target.jumpWallClock(seconds * 1000L);
-        return target.isRunning() && seconds != 0;
+    private static boolean jumpClock(Host host, int seconds) {
+        host.jumpWallClock(seconds * 1000L);
+        return host.isRunning() && seconds != 0;
     }
 
-    private static boolean driftClock(Host target, int perMille) {
-        target.setClockRate(1 + perMille / 1000.0);
-        return target.stop(ExitCause.KILLED);
+    private static boolean driftClock(Host host, int perMille) {
+        host.setClockRate(1 + perMille / 1000.0);
+        return host.stop(ExitCause.KILLED);
     }
 
-    private boolean partition(Fault fault, Host target) {
+    private boolean partition(Fault fault, Host host) {
         var all = hosts.stream().map(Host::memberId).toList();
         var serving =
                 hosts.stream().filter(Host::isInService).map(Host::memberId).toList();
-        var links = Partitions.of(fault, target.memberId(), all, serving);
+        var links = Partitions.of(fault, host.memberId(), all, serving);
         links.forEach(network::disconnect);
         LongSupplier lost =
                 () -> links.stream().mapToLong(network::droppedByPartition).sum();
@@ -379,7 +386,7 @@ public final class Nemesis {
         return undoAfter(fault, window::hits, () -> network.removeFaults(window));
     }
 
-    /** Counts when that machine leads. */
+    /** Counts when the transfer has succeeded. */
     private boolean moveLeader(Host to, Fault fault) {
         var leader = leader();
         var api = leader == null ? null : leader.api();

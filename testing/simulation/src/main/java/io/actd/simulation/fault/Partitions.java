@@ -7,16 +7,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
-/** Computes the cut links for each kind of partition. Machines are named by the ids of their members. */
+/** Computes the disconnected links for each kind of partition. Hosts are identified by their member ids. */
 final class Partitions {
     private Partitions() {}
 
     /**
-     * The links that a fault cuts.
+     * Returns the links that a fault disconnects.
      *
-     * @param target the machine that it hits
-     * @param hosts all machines, in the order in which they are neighbours
-     * @param serving the machines that run a member
+     * @param target the host that the fault targets
+     * @param hosts all hosts, in neighbour order
+     * @param serving the hosts that run a member
      */
     static List<Link> of(Fault fault, long target, List<Long> hosts, List<Long> serving) {
         var side = side(fault.argument(), target, hosts);
@@ -45,7 +45,7 @@ final class Partitions {
         return links;
     }
 
-    /** The machine, together with those machines behind it whose bits are set. */
+    /** Returns the target together with those hosts after it whose bits are set. */
     private static Set<Long> side(int bits, long target, List<Long> hosts) {
         var side = new TreeSet<>(Set.of(target));
         int first = hosts.indexOf(target) + 1;

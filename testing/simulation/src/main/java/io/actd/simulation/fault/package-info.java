@@ -1,4 +1,7 @@
-/** The faults of a simulation. They are data, so they can be drawn by seed, printed, and left out when a failure is shrunk. */
+/**
+ * The faults of a simulation. They are plain data, so they can be generated from a seed, printed, and removed when a
+ * failure is shrunk.
+ */
 @NullMarked
 package io.actd.simulation.fault;
 

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One bug as a patch in the unified format, with a short description before the patch.
+ * One bug, as a unified diff preceded by header lines.
  *
- * @param name of the file, without {@code .patch}
- * @param reference a number of the fault list, or a section of the Raft paper
+ * @param name the file name, without {@code .patch}
+ * @param reference an entry of the track record, or a section of the Raft paper
  * @param description describes the bug in one sentence
  * @param environment the kind of simulation that must find it
- * @param members number of members in the simulated clusters
- * @param scenario name of the scenario that is simulated, empty for a mix of everything
+ * @param members the size of the simulated clusters
+ * @param scenario the scenario to simulate; empty for a random mix of faults
  * @param hunks the changes of the patch
  */
 record Mutant(
@@ -36,16 +36,16 @@ record Mutant(
 
     /** The two simulations. */
     enum Environment {
-        /** Whole members with their disks, their network and their clients. */
+        /** Whole members with their disks, network and clients. */
         CLUSTER,
-        /** Only the rules of Raft, in the simulation of their own tests, which reaches many more and rarer orders of events. */
+        /** Only the Raft core, in the simulation of its own tests, which reaches many more and rarer interleavings. */
         RAFT_CORE
     }
 
-    /** Lines of one file that are replaced by others. They may be anywhere in the file, but must occur exactly once. */
+    /** A replacement of lines in one file. The old lines may be anywhere in the file, but must occur exactly once. */
     record Hunk(String file, String before, String after) {}
 
-    /** All mutants of the directory, by name. */
+    /** Reads all mutants in the directory, sorted by name. */
     static List<Mutant> all(Path directory) {
         try (var files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(SUFFIX))
@@ -75,11 +75,11 @@ record Mutant(
         }
         return new Mutant(
                 name,
-                header.getOrDefault("Scenario", ""),
-                header.getOrDefault("What", ""),
+                header.getOrDefault("Reference", ""),
+                header.getOrDefault("Description", ""),
                 Environment.valueOf(header.getOrDefault("Environment", "CLUSTER")),
                 Integer.parseInt(header.getOrDefault("Members", "3")),
-                header.getOrDefault("Played", ""),
+                header.getOrDefault("Scenario", ""),
                 hunks(lines.subList(at, lines.size())));
     }
 
@@ -107,10 +107,10 @@ record Mutant(
     }
 
     /**
-     * The changed files with the bug in them.
+     * Returns the patched content of each changed file, by path.
      *
-     * @param root of the project
-     * @throws IllegalStateException if the sources have changed and the patch no longer fits
+     * @param root the project directory
+     * @throws IllegalStateException if the sources have changed so that the patch no longer applies
      */
     Map<String, String> applyTo(Path root) {
         Map<String, String> files = new LinkedHashMap<>();
@@ -119,7 +119,7 @@ record Mutant(
             int at = text.indexOf(hunk.before());
             if (at < 0 || text.indexOf(hunk.before(), at + 1) >= 0)
                 throw new IllegalStateException(
-                        "%s: these lines have to stand once in %s:%n%s".formatted(name, hunk.file(), hunk.before()));
+                        "%s: these lines must occur exactly once in %s:%n%s".formatted(name, hunk.file(), hunk.before()));
             files.put(hunk.file(), text.replace(hunk.before(), hunk.after()));
         }
         return files;

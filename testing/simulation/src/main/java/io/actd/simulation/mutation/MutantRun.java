@@ -6,8 +6,9 @@ import io.actd.simulation.scenario.Scenarios;
 import java.util.function.LongFunction;
 
 /**
- * Simulates until a promise is broken, in its own process, whose class path begins with the classes that have the bug. Arguments:
- * number of members, the most seeds, and optionally a scenario. The {@link MutationTester} reads its last line.
+ * Simulates until an invariant is violated. Runs in its own process, whose class path starts with the mutated classes.
+ * Arguments: the cluster size, the maximum number of seeds, and optionally a scenario. {@link MutationTester} parses
+ * its last line.
  */
 final class MutantRun {
     static final String CAUGHT = "caught ";
@@ -28,7 +29,7 @@ final class MutantRun {
         System.exit(1);
     }
 
-    /** The broken promise; empty if there is none. An exception also means that the bug was found. */
+    /** Returns the first violation; empty if there is none. An exception also means that the bug was found. */
     private static String violation(Plan plan) {
         try {
             var report = Simulation.run(plan);

@@ -18,13 +18,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs simulations with each mutant, and prints the broken promise and the number of seeds until it was found. */
+/** Runs simulations with each mutant, and prints the violated invariant and the number of seeds needed to find it. */
 final class MutationTester {
     /**
      * The result for a mutant.
      *
-     * @param seeds number of seeds until it was found; 0 if it was not
-     * @param invariant the broken promise; empty if it was not found
+     * @param seeds the number of seeds until it was caught; 0 if it survived
+     * @param invariant the violated invariant; empty if it survived
      */
     record Result(Mutant mutant, long seeds, String invariant) {
         boolean caught() {
@@ -53,9 +53,9 @@ final class MutationTester {
     private final Duration timeout;
 
     /**
-     * @param root of the project
-     * @param scratch directory for changed sources and classes
-     * @param timeout longest time for each mutant
+     * @param root the project directory
+     * @param scratch the directory for mutated sources and classes
+     * @param timeout the maximum time for each mutant
      */
     MutationTester(Path root, Path scratch, Duration timeout) {
         this.root = root;
@@ -72,22 +72,22 @@ final class MutationTester {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = {
-                "Puts each bug of testing/simulation/mutants into a copy of the product, and simulates until a check fails. Prints a table; fails if a bug is not found."
+                "Applies each patch in testing/simulation/mutants to a copy of the sources, and simulates until a check fails. Prints a table; fails if a mutant survives."
             })
     private static final class Run implements Callable<Integer> {
         @Option(
                 names = "--seeds",
                 paramLabel = "N",
-                description = "the most seeds for each bug (default: ${DEFAULT-VALUE})")
+                description = "the maximum number of seeds per mutant (default: ${DEFAULT-VALUE})")
         private long seeds = 100_000;
 
         @Option(
                 names = "--timeout",
                 paramLabel = "SECONDS",
-                description = "the timeout for each bug (default: ${DEFAULT-VALUE})")
+                description = "the timeout per mutant (default: ${DEFAULT-VALUE})")
         private long timeoutSeconds = 240;
 
-        @Parameters(paramLabel = "NAME", description = "only the bugs whose names begin so")
+        @Parameters(paramLabel = "NAME", description = "tests only the mutants whose names have this prefix")
         private List<String> names = new ArrayList<>();
 
         @Override
@@ -123,7 +123,7 @@ final class MutationTester {
         return System.getProperty("java.class.path");
     }
 
-    /** Compiles only the changed files; all other classes are those of the product. */
+    /** Compiles only the changed files; all other classes come from the class path. */
     private Path compile(Mutant mutant) throws IOException {
         var directory = scratch.resolve(mutant.name());
         var classes = Files.createDirectories(directory.resolve("classes"));
@@ -161,7 +161,10 @@ final class MutationTester {
         return new Result(mutant, Long.parseLong(words[0]), invariantName(words[1]));
     }
 
-    /** Runs the program, and returns its text behind {@link MutantRun#CAUGHT}; empty if there is none in time. */
+    /**
+     * Runs a main class, and returns its output after {@link MutantRun#CAUGHT}; empty if there is none within the
+     * timeout.
+     */
     private String run(Mutant mutant, List<String> classPath, List<String> mainAndArguments)
             throws IOException, InterruptedException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -192,7 +195,7 @@ final class MutationTester {
         return "";
     }
 
-    /** The name of the promise in the text of a violation. */
+    /** Extracts the name of the invariant from a violation. */
     private static String invariantName(String violation) {
         int invariant = violation.indexOf("invariant ");
         if (invariant >= 0) return violation.substring(invariant).split(" ", 3)[1];

@@ -1,6 +1,6 @@
 /**
- * Puts known bugs into a copy of the product, to test that the simulation finds them ({@code testing/mutation-test}). Each bug is a patch in
- * {@code testing/simulation/mutants}.
+ * Mutation testing: injects known bugs into a copy of the sources, to verify that the simulation finds them
+ * ({@code testing/mutation-test}). Each bug is a patch in {@code testing/simulation/mutants}.
  */
 @NullMarked
 package io.actd.simulation.mutation;

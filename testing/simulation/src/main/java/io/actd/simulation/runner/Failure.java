@@ -5,11 +5,11 @@ import io.actd.simulation.Plan;
 /**
  * A simulation that failed.
  *
- * @param plan of the simulation
- * @param violation the broken promises, or the reason why they could not be checked
+ * @param plan the plan that reproduces it
+ * @param violation the violated invariants, or the reason why they could not be checked
  */
 public record Failure(Plan plan, String violation) {
-    /** The text for a simulation that ended with an exception. */
+    /** Describes a simulation that threw an exception. */
     static String crash(Throwable thrown) {
         return "CRASH of the simulation: " + thrown;
     }

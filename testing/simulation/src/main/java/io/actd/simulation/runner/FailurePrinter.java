@@ -3,7 +3,7 @@ package io.actd.simulation.runner;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Prints the failures of a campaign, and for the first one the command of a smaller simulation that also fails. Thread-safe. */
+/** Prints each failure, and for the first one also the command of a shrunk simulation that still fails. Thread-safe. */
 public final class FailurePrinter implements Consumer<Failure> {
     private static final int MAX_RUNS = 200;
     private static final int SEEDS_PER_SUBSET = 2;
@@ -16,7 +16,9 @@ public final class FailurePrinter implements Consumer<Failure> {
         this(lines, MAX_RUNS);
     }
 
-    /** @param maxRuns the most simulations for finding the smaller one */
+    /**
+     * @param maxRuns the maximum number of simulations for shrinking
+     */
     FailurePrinter(Consumer<String> lines, int maxRuns) {
         this.lines = lines;
         this.maxRuns = maxRuns;
@@ -27,10 +29,10 @@ public final class FailurePrinter implements Consumer<Failure> {
         lines.accept(failure.toString());
         if (hasFailed.getAndSet(true)) return;
         var shrunk = Shrinker.shrink(failure.plan(), SEEDS_PER_SUBSET, maxRuns, subset -> {});
-        lines.accept(shrunk.map(FailurePrinter::text).orElse("did not fail again, so it was not made smaller"));
+        lines.accept(shrunk.map(FailurePrinter::text).orElse("did not fail again, so it was not shrunk"));
     }
 
     private static String text(Shrinker.Result shrunk) {
-        return "made smaller by " + shrunk.runs() + " runs: " + shrunk.command() + ": " + shrunk.violation();
+        return "shrunk in " + shrunk.runs() + " runs: " + shrunk.command() + ": " + shrunk.violation();
     }
 }

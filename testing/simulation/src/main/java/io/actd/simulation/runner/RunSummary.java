@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The summed results of many simulations. Thread-safe. */
+/** The aggregated results of many simulations. Thread-safe. */
 public final class RunSummary {
     private final Map<Fault.Kind, Long> faults = new EnumMap<>(Fault.Kind.class);
     private final Map<String, Long> crashes = new TreeMap<>();
@@ -18,7 +18,7 @@ public final class RunSummary {
     private final List<Long> majorityRecoveryNanos = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private long seeds;
-    private long recordReplay;
+    private long replays;
     private long virtualNanos;
     private long steps;
     private long operations;
@@ -42,43 +42,44 @@ public final class RunSummary {
     }
 
     synchronized void recordReplay() {
-        recordReplay++;
+        replays++;
     }
 
     synchronized void recordFailure(Failure failure) {
         failures.add(failure);
     }
 
-    /** The number of simulations, without second runs. */
+    /** The number of simulations, not counting replays. */
     public synchronized long seeds() {
         return seeds;
     }
 
-    /** The number of simulations whose second run gave the same trace. */
+    /** The number of simulations whose replay produced the same trace. */
     public synchronized long identicalReplays() {
-        return recordReplay;
+        return replays;
     }
 
-    /** The virtual time of all simulations, without second runs. */
+    /** The virtual time of all simulations, not counting replays. */
     public synchronized long virtualSeconds() {
         return virtualNanos / 1_000_000_000L;
     }
 
+    /** The number of client calls in all simulations. */
     public synchronized long operations() {
         return operations;
     }
 
-    /** How often a single machine lost power while its member ran, and lost data that was not durable. */
+    /** How often a single host lost power while its member ran, and lost unsynced data. */
     public synchronized long powerLosses() {
         return powerLosses;
     }
 
-    /** The number of simulations in which a power loss, of one machine or of all, lost data. */
+    /** The number of simulations in which a power loss, of one host or of all, lost data. */
     public synchronized long runsWithLostData() {
         return runsWithLostData;
     }
 
-    /** The number of simulations in which a power loss lost data and a promise was broken. */
+    /** The number of simulations in which a power loss lost data and an invariant was violated. */
     public synchronized long runsWithDetectedLoss() {
         return runsWithDetectedLoss;
     }
@@ -90,12 +91,12 @@ public final class RunSummary {
         return sum;
     }
 
-    /** How often each kind of fault took effect, without kinds that never did. */
+    /** How often each kind of fault took effect; kinds that never did are absent. */
     public synchronized Map<Fault.Kind, Long> faultsByKind() {
         return new EnumMap<>(faults);
     }
 
-    /** How often a process died at each failpoint, without failpoints at which none did. */
+    /** How often a process crashed at each failpoint; failpoints without a crash are absent. */
     public synchronized Map<String, Long> crashes() {
         return new TreeMap<>(crashes);
     }
@@ -110,13 +111,14 @@ public final class RunSummary {
         return faults.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** The failed simulations, in the order in which they failed. */
     public synchronized List<Failure> failures() {
         return List.copyOf(failures);
     }
 
-    /** One line with the virtual time until all members had recovered. */
+    /** Formats one line with the distribution of recovery times, in virtual seconds. */
     public synchronized String recoveryTimes() {
-        return "all was quiet after %s; of %d majorities that were left alone, after calls had failed, all calls were answered after %s"
+        return "members converged after %s; %d majorities with failed calls recovered after %s"
                 .formatted(
                         percentiles(convergenceNanos),
                         majorityRecoveryNanos.size(),
@@ -126,21 +128,21 @@ public final class RunSummary {
     private static String percentiles(List<Long> nanos) {
         if (nanos.isEmpty()) return "-";
         var sorted = nanos.stream().sorted().toList();
-        return "%.1f s (median), %.1f s (99 of 100), %.1f s (longest)"
+        return "%.1f s (median), %.1f s (p99), %.1f s (max)"
                 .formatted(percentile(sorted, 0.5), percentile(sorted, 0.99), percentile(sorted, 1));
     }
 
-    /** A percentile of sorted values, in seconds; {@code percentile} is 0.99 for the 99th. */
-    private static double percentile(List<Long> sorted, double percentile) {
-        return sorted.get((int) Math.ceil(percentile * sorted.size()) - 1) / 1e9;
+    /** Returns a percentile of sorted values, in seconds; {@code fraction} is 0.99 for the 99th. */
+    private static double percentile(List<Long> sorted, double fraction) {
+        return sorted.get((int) Math.ceil(fraction * sorted.size()) - 1) / 1e9;
     }
 
-    /** One line with all sums, and the speed if the runs took {@code realSeconds}. */
+    /** Formats one line with all totals, and the speed given that the runs took {@code realSeconds}. */
     public synchronized String summary(double realSeconds) {
         return "%d seeds (%d of them twice), %d operations, %d faults, %d power losses, %d steps, %.2f virtual days in %.1f s: %.0f x real time; %s"
                 .formatted(
                         seeds,
-                        recordReplay,
+                        replays,
                         operations,
                         allFaults(),
                         powerLosses,

@@ -10,22 +10,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes a failing simulation small: leaves out faults, clients and time as long as the same promise is still broken.
+ * Minimizes a failing simulation: removes faults, clients and time as long as the same invariant is still violated.
  *
- * <p>Faults are left out by delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input"): halves
- * first, then smaller and smaller parts. Without some faults, the random choices have other effects, so each cut is tried with
- * several seeds for them.
+ * <p>Faults are removed by delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing
+ * input"): halves first, then ever smaller parts. Removing faults changes the effect of later random choices, so each
+ * subset is tried with several seeds.
  */
 public final class Shrinker {
     /**
-     * The smallest simulation that still fails.
+     * The smallest simulation found that still fails.
      *
      * @param subset the remaining part of the plan
-     * @param violation the promise that it breaks
-     * @param runs number of simulations that were needed to find it
+     * @param violation the violation that it causes
+     * @param runs the number of simulations that were needed to find it
      */
     public record Result(Plan plan, PlanSubset subset, String violation, int runs) {
-        /** The command that runs it. */
+        /** Returns the command line that replays it. */
         public String command() {
             return plan.command() + " " + subset.arguments();
         }
@@ -54,8 +54,8 @@ public final class Shrinker {
     /**
      * Shrinks a plan; empty if it does not fail.
      *
-     * @param seedsPerSubset number of seeds with which each cut is tried
-     * @param progress gets each smaller cut that still fails
+     * @param seedsPerSubset the number of seeds with which each subset is tried
+     * @param progress receives each smaller subset that still fails
      */
     public static Optional<Result> shrink(Plan plan, int seedsPerSubset, Consumer<PlanSubset> progress) {
         return shrink(plan, seedsPerSubset, MAX_RUNS, progress);
@@ -131,12 +131,12 @@ public final class Shrinker {
         runs++;
         try {
             return Simulation.run(plan.subset(subset)).violations();
-        } catch (RuntimeException | Error e) { // a crash is a failure, as in a campaign
+        } catch (RuntimeException | Error e) { // a crash is a failure, as in SimulationRunner
             return List.of(Failure.crash(e));
         }
     }
 
-    /** A violation begins with the name of the promise. */
+    /** A violation begins with the name of the invariant. */
     private static String ruleOf(String violation) {
         int end = violation.indexOf(' ');
         return end < 0 ? violation : violation.substring(0, end);

@@ -54,7 +54,7 @@ public final class SimulationRunner {
             var replay = attempt(plan, Simulation::replay);
             if (replay == null) continue;
             if (replay.hash() == report.hash()) summary.recordReplay();
-            else reportFailure(plan, "NOT_DETERMINISTIC: the second run came to another trace");
+            else reportFailure(plan, "NOT_DETERMINISTIC: the second run produced a different trace");
         }
     }
 

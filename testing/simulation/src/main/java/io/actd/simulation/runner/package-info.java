@@ -1,6 +1,6 @@
 /**
- * Runs many simulations on all cores, sums their results, and finds the smallest part of a failing simulation that still fails.
- * {@code testing/simulate}, {@code testing/soak} and the checks use it.
+ * Runs many simulations in parallel, aggregates their results, and shrinks failing simulations. Used by
+ * {@code testing/simulate}, {@code testing/soak} and the tests.
  */
 @NullMarked
 package io.actd.simulation.runner;

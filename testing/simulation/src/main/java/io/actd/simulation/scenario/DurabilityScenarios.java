@@ -15,9 +15,9 @@ import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
-/** Scenarios in which acknowledged writes could be lost, or members could differ (list D of the faults). */
+/** Scenarios in which acknowledged writes could be lost, or members could diverge (track record, series D). */
 final class DurabilityScenarios {
-    /** For arguments of network faults: the direction from a machine to the next machine. */
+    /** For arguments of network faults: the direction from a host to the next host. */
     private static final int TO_NEXT = 2_000;
 
     private static final int TO_SECOND_NEXT = 3_000;
@@ -39,7 +39,7 @@ final class DurabilityScenarios {
                         crash("backend-after-flush")),
                 Scenario.of(
                         "D2",
-                        "a cluster of one loses power around its answers",
+                        "a single-member cluster loses power around the time of its responses",
                         1,
                         builder -> builder.clients(4, Mix.WRITES, 10)
                                 .rounds(4_000, crashAt(0, 0, "wal-after-sync", true))
@@ -61,7 +61,7 @@ final class DurabilityScenarios {
                         event(CoverageEvent.COMPACTED)),
                 Scenario.of(
                         "D4",
-                        "a store is installed while space is reclaimed",
+                        "a snapshot is installed while space is reclaimed",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .compactsEvery(300)
@@ -79,7 +79,7 @@ final class DurabilityScenarios {
                         fault(Kind.KILL)),
                 Scenario.of(
                         "D6",
-                        "transactions read the past of members that compacted more or less",
+                        "transactions read past revisions on members whose compaction progress differs",
                         3,
                         builder -> builder.compactsEvery(300).rounds(3_000, new Step(0, Kind.KILL, RANDOM_HOST)),
                         event(CoverageEvent.COMPACTED),
@@ -102,7 +102,7 @@ final class DurabilityScenarios {
                         event(CoverageEvent.LEASE_REVOKED)),
                 Scenario.of(
                         "D9",
-                        "who was sent the store leads, and knows the leases",
+                        "a member that installed a snapshot becomes leader, and must know the leases",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .leases(8)
@@ -132,7 +132,7 @@ final class DurabilityScenarios {
                         crash("compaction-after-batch")),
                 Scenario.of(
                         "D12",
-                        "the last record is torn, at times the member dies again over the repair",
+                        "the last record is torn, and sometimes the member crashes again during the repair",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .rounds(
@@ -162,14 +162,14 @@ final class DurabilityScenarios {
                         fault(Kind.POWER_LOSS)),
                 Scenario.of(
                         "D15",
-                        "bits of files at rest turn over",
+                        "bits flip in files at rest",
                         3,
                         builder -> builder.rounds(12_000, new Step(0, Kind.FLIPPED_BIT, RANDOM_HOST, 0, 2))
                                 .rounds(12_000, new Step(6_000, Kind.FLIPPED_BIT, RANDOM_HOST, 0, 5)),
                         fault(Kind.FLIPPED_BIT)),
                 Scenario.of(
                         "D16",
-                        "killed when a segment has its name but not its place in the directory, then the power goes",
+                        "killed after renaming a segment but before syncing its directory, then a power loss",
                         1,
                         builder -> builder.clients(5, Mix.LARGE, 50)
                                 .rounds(
@@ -181,7 +181,7 @@ final class DurabilityScenarios {
                         fault(Kind.POWER_LOSS)),
                 Scenario.of(
                         "D17",
-                        "dies over a sent store, between what its log says of it and the store's taking its place",
+                        "crashes between writing the snapshot record to the WAL and installing the snapshot",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .shortLog()
@@ -201,7 +201,7 @@ final class DurabilityScenarios {
                         crash("copy-after-complete")),
                 Scenario.of(
                         "D18",
-                        "a newer store is sent while one is being installed",
+                        "a newer snapshot is sent while one is being installed",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .shortLog()
@@ -222,7 +222,7 @@ final class DurabilityScenarios {
                         fault(Kind.DISK_FULL)),
                 Scenario.of(
                         "D21",
-                        "what can not be applied is refused alike by all, also by who applies it again",
+                        "a failing entry is rejected identically by all members, also on replay",
                         5,
                         builder -> builder.clients(4, Mix.FAILING_TXNS, 30)
                                 .leases(4)
@@ -231,7 +231,7 @@ final class DurabilityScenarios {
                         fault(Kind.POWER_LOSS)),
                 Scenario.of(
                         "C1",
-                        "answers are lost, of writes that were done or not, and commands outlive who passed them on",
+                        "responses to writes are lost, and proposals outlive the member that forwarded them",
                         3,
                         builder -> builder.clients(6, Mix.MIXED, 15)
                                 .rounds(5_000, new Step(0, Kind.ISOLATE, LEADER, 2_000))
@@ -246,8 +246,7 @@ final class DurabilityScenarios {
                         event(CoverageEvent.LEADER_CHANGED)),
                 Scenario.of(
                         "replaced-entries",
-                        "a leader writes what nobody else has, is deposed, and dies before its store has what came instead"
-                                + " (§5.3)",
+                        "a deposed leader's entries are replaced, and it crashes before the next flush (§5.3)",
                         3,
                         builder -> builder.clients(5, Mix.WRITES, 10)
                                 .rounds(

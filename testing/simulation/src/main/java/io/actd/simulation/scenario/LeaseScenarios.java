@@ -12,7 +12,7 @@ import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
-/** Scenarios in which a lease could end too early or too late (list L of the faults). */
+/** Scenarios in which a lease could expire too early or too late (track record, series L). */
 final class LeaseScenarios {
     private LeaseScenarios() {}
 
@@ -20,7 +20,7 @@ final class LeaseScenarios {
         return List.of(
                 Scenario.of(
                         "L1",
-                        "a leader that stood still, or waited for its disk, comes back deposed",
+                        "a leader that was paused, or stalled on its disk, resumes after it was deposed",
                         3,
                         builder -> builder.leases(8)
                                 .rounds(
@@ -33,7 +33,7 @@ final class LeaseScenarios {
                         event(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L2",
-                        "leases over one change of the leader after another",
+                        "leases live through repeated leader changes",
                         3,
                         builder -> builder.leases(8)
                                 .durationSeconds(80)
@@ -43,21 +43,21 @@ final class LeaseScenarios {
                         event(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L3",
-                        "leases are renewed after their end, on any member",
+                        "leases are renewed after their expiry, on any member",
                         3,
                         builder -> builder.leases(10).rounds(4_000, new Step(0, Kind.SLOW_NET, ALL_LINKS, 2_000, 200)),
                         event(CoverageEvent.LEASE_REVOKED),
                         event(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L4",
-                        "the life of leases is asked for while the leader changes",
+                        "remaining TTLs are requested while the leader changes",
                         3,
                         builder -> builder.leases(8).rounds(4_000, new Step(0, Kind.KILL, LEADER)),
                         event(CoverageEvent.LEADER_CHANGED),
                         event(CoverageEvent.LEASE_RENEWED)),
                 Scenario.of(
                         "L5",
-                        "leases are renewed right after their grant on members that hear late of it",
+                        "leases are renewed right after their grant on lagging members",
                         3,
                         builder -> builder.leases(10)
                                 .rounds(3_000, new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 2_000, 500))
@@ -66,7 +66,7 @@ final class LeaseScenarios {
                         fault(Kind.SLOW_DISK)),
                 Scenario.of(
                         "L8",
-                        "revocation, expiry and the end of a leadership race",
+                        "revocation, expiry and loss of leadership race",
                         3,
                         builder -> builder.leases(12)
                                 .schedulingDelay(20)
@@ -77,7 +77,7 @@ final class LeaseScenarios {
                         fault(Kind.MOVE_LEADER)),
                 Scenario.of(
                         "L9",
-                        "many leases end in the same seconds",
+                        "many leases expire within the same seconds",
                         3,
                         builder -> builder.clients(2, Mix.MIXED, 20)
                                 .leases(40)

@@ -11,11 +11,11 @@ final class MajorityScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                lastingLeaderFault("deaf-leader", "the leader is heard by all and hears nobody", Kind.ISOLATE_INBOUND),
-                lastingLeaderFault("mute-leader", "the leader hears all and is heard by nobody", Kind.ISOLATE_OUTBOUND),
+                lastingLeaderFault("deaf-leader", "the leader can send but not receive", Kind.ISOLATE_INBOUND),
+                lastingLeaderFault("mute-leader", "the leader can receive but not send", Kind.ISOLATE_OUTBOUND),
                 lastingLeaderFault(
-                        "lost-link", "the leader and one other do not hear each other", Kind.DISCONNECT_PAIR),
-                lastingLeaderFault("no-calls", "the leader can not be reached by clients", Kind.DROP_CLIENT_CALLS));
+                        "lost-link", "the leader is disconnected from one follower", Kind.DISCONNECT_PAIR),
+                lastingLeaderFault("no-calls", "clients cannot reach the leader", Kind.DROP_CLIENT_CALLS));
     }
 
     private static Scenario lastingLeaderFault(String name, String description, Kind kind) {

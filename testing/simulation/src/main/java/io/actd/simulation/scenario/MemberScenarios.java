@@ -12,7 +12,7 @@ import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
-/** Scenarios in which members join, leave or lose their disks (list M of the faults). */
+/** Scenarios in which members join, leave or lose their disks (track record, series M). */
 final class MemberScenarios {
     private static final int AS_LEARNER = 0;
     private static final int AS_VOTER = 1;
@@ -24,7 +24,7 @@ final class MemberScenarios {
         return List.of(
                 Scenario.of(
                         "M3",
-                        "a learner joins while one of three is away",
+                        "a learner joins while one of three members is isolated",
                         3,
                         builder -> builder.spares(1)
                                 .rounds(
@@ -36,7 +36,7 @@ final class MemberScenarios {
                         fault(Kind.ISOLATE)),
                 Scenario.of(
                         "M4",
-                        "messages for a member that is gone reach the one in its place",
+                        "messages for a removed member reach its replacement",
                         3,
                         builder -> builder.rounds(
                                 8_000,
@@ -46,7 +46,7 @@ final class MemberScenarios {
                         fault(Kind.SLOW_NET)),
                 Scenario.of(
                         "M5",
-                        "members are replaced, with restarts and sent stores in between",
+                        "members are replaced, with restarts and snapshots in between",
                         3,
                         builder -> builder.shortLog()
                                 .rounds(
@@ -58,7 +58,7 @@ final class MemberScenarios {
                         event(CoverageEvent.SNAPSHOT_INSTALLED)),
                 Scenario.of(
                         "M10",
-                        "one grows to three through learners",
+                        "a single member grows to three through learners",
                         1,
                         builder -> builder.spares(2)
                                 .durationSeconds(40)
@@ -66,7 +66,7 @@ final class MemberScenarios {
                         fault(Kind.MEMBER_JOINS)),
                 Scenario.of(
                         "removed-leader",
-                        "of a few voters the one that leads is removed, with leases to end",
+                        "the leader of a small cluster is removed while leases expire",
                         1,
                         builder -> builder.spares(1)
                                 .leases(10)
@@ -93,7 +93,7 @@ final class MemberScenarios {
                         fault(Kind.MEMBER_LEAVES)),
                 Scenario.of(
                         "lost-disk",
-                        "a disk is lost, and the process started again; others end and are cut off meanwhile",
+                        "a disk is lost, and the process restarted; meanwhile peers are killed and isolated",
                         3,
                         builder -> builder.shortLog()
                                 .durationSeconds(80)
@@ -103,7 +103,7 @@ final class MemberScenarios {
                         fault(Kind.DISK_LOST)),
                 Scenario.of(
                         "missing-disks",
-                        "a majority of the disks is away for a while, and empty ones are in their place",
+                        "a majority of the disks is temporarily replaced by empty ones",
                         3,
                         builder -> builder.shortLog()
                                 .durationSeconds(80)
@@ -113,7 +113,7 @@ final class MemberScenarios {
                         fault(Kind.DISKS_MISSING)),
                 Scenario.of(
                         "disk-copied",
-                        "a second process runs with a copy of a member's disk, with one election after the other",
+                        "a second process runs with a copy of a member's disk, during repeated elections",
                         3,
                         builder -> builder.shortLog()
                                 .durationSeconds(80)
@@ -122,7 +122,7 @@ final class MemberScenarios {
                         fault(Kind.DISK_CLONED)),
                 Scenario.of(
                         "disk-put-back",
-                        "the disk of a follower is put back to an earlier state",
+                        "the disk of a follower is rolled back to an earlier state",
                         3,
                         builder -> builder.durationSeconds(80)
                                 .rounds(9_000, new Step(0, Kind.DISK_ROLLBACK, RANDOM_HOST, 3_000)),

@@ -13,20 +13,20 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Builds the plan of a scenario; the seed varies all times. By default a simulation takes 40 seconds, has three busy clients, two
- * that hold leases and three that watch, and no faults.
+ * Builds the plan of a scenario; the seed varies all times. The default is 40 seconds with three busy KV clients, two
+ * lease clients, three watch streams and no faults.
  */
 final class PlanBuilder {
-    /** For a step with a network fault on all links, which belongs to no machine. */
+    /** The target of a step whose network fault affects all links. */
     static final int ALL_LINKS = 0;
 
-    /** For a step: the leader at that time. */
+    /** The target of a step: the leader at that time. */
     static final int LEADER = Fault.LEADER;
 
-    /** For a step: the random machine of its round, the same in all steps of the round. */
+    /** The target of a step: a random host, the same in all steps of a round. */
     static final int RANDOM_HOST = -2;
 
-    /** For a step: the machine after {@link #RANDOM_HOST}, and the machine after that. */
+    /** The target of a step: the first and the second host after {@link #RANDOM_HOST}. */
     static final int NEXT_HOST = -3;
 
     static final int SECOND_NEXT_HOST = -4;
@@ -35,11 +35,11 @@ final class PlanBuilder {
     private static final Duration UNTIL_HEALED = Duration.ofHours(1);
 
     /**
-     * A part of a round.
+     * One fault of a round.
      *
-     * @param atMillis after the beginning of the round
-     * @param host from 0, or one of the constants above
-     * @param durationMillis duration
+     * @param atMillis the time after the start of the round
+     * @param host the index of the target host, or one of the constants above
+     * @param durationMillis how long the fault lasts
      * @param argument as {@link Fault#argument}
      */
     record Step(int atMillis, Kind kind, int host, int durationMillis, int argument) {
@@ -88,7 +88,7 @@ final class PlanBuilder {
         return this;
     }
 
-    /** Sets the number of clients for pairs, their requests, and the longest time between two requests. */
+    /** Sets the number of KV clients, their requests, and the maximum time between two requests. */
     PlanBuilder clients(int count, Workload.Mix requestMix, int maxThinkMillis) {
         kvClients = count;
         mix = requestMix;
@@ -96,7 +96,7 @@ final class PlanBuilder {
         return this;
     }
 
-    /** Sets the longest pause of these clients after at most twenty requests. */
+    /** Sets the maximum pause of KV clients after a burst of at most twenty requests. */
     PlanBuilder pauses(int millis) {
         pauseMillis = millis;
         return this;
@@ -117,27 +117,27 @@ final class PlanBuilder {
         return this;
     }
 
-    /** Sets the longest delay of threads. It makes reads of history slow, and answers late. */
+    /** Sets the maximum scheduling delay of threads, which slows down history reads and responses. */
     PlanBuilder schedulingDelay(int millis) {
         schedulingDelayMillis = millis;
         return this;
     }
 
-    /** Makes the log so short that a member which was away for a moment is sent the store. */
+    /** Keeps so few log entries that a briefly disconnected member needs a snapshot. */
     PlanBuilder shortLog() {
         snapshotCount = 20;
         catchupEntries = 5;
         return this;
     }
 
-    /** A step in which the machine's process dies when it next reaches a failpoint. */
+    /** Returns a step in which the host's process crashes when it next reaches a failpoint. */
     static Step crashAt(int atMillis, int host, String failpoint, boolean powerLost) {
         int number = Nemesis.FAILPOINTS.indexOf(failpoint);
         if (number < 0) throw new IllegalArgumentException(failpoint);
         return new Step(atMillis, Kind.CRASH_AT_FAILPOINT, host, 0, 2 * number + (powerLost ? 0 : 1));
     }
 
-    /** Repeats these steps. Each round begins after half to one and a half of {@code everyMillis}. */
+    /** Repeats these steps in rounds, at intervals of 0.5 to 1.5 times {@code everyMillis}. */
     PlanBuilder rounds(int everyMillis, Step... steps) {
         for (long at = jitter(everyMillis); at < seconds * 1_000L; at += jitter(everyMillis)) {
             int victim = random.nextInt(members);
@@ -146,7 +146,7 @@ final class PlanBuilder {
         return this;
     }
 
-    /** At the end, the leader gets this fault and keeps it, while the other members must serve clients. */
+    /** Gives the leader this fault at the end of the load. It lasts while the other members must serve clients. */
     PlanBuilder lastingLeaderFault(Kind kind) {
         minority.add(new Fault(seconds * 1_000L * MILLI, kind, LEADER, UNTIL_HEALED.toNanos(), 0));
         return this;
@@ -158,7 +158,7 @@ final class PlanBuilder {
         faults.add(new Fault(at * MILLI, step.kind(), host, jitter(step.durationMillis()) * MILLI, step.argument()));
     }
 
-    /** A random number from half to one and a half of {@code mean}. */
+    /** Returns a random number between 0.5 and 1.5 times {@code mean}. */
     private long jitter(long mean) {
         return mean / 2 + random.nextLong(mean + 1);
     }

@@ -12,7 +12,7 @@ import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
-/** Scenarios in which a linearizable read could return an old state (list R of the faults). */
+/** Scenarios in which a linearizable read could return a stale state (track record, series R). */
 final class ReadScenarios {
     private ReadScenarios() {}
 
@@ -20,7 +20,7 @@ final class ReadScenarios {
         return List.of(
                 Scenario.of(
                         "R1",
-                        "a leader that stood still goes on with repeated questions and late answers on their way",
+                        "a paused leader resumes while duplicated requests and late responses are in flight",
                         3,
                         builder -> builder.clients(5, Mix.READS, 15)
                                 .rounds(
@@ -33,7 +33,7 @@ final class ReadScenarios {
                         event(CoverageEvent.READ_SERVED)),
                 Scenario.of(
                         "R2",
-                        "leadership changes while reads are under way",
+                        "leadership changes while reads are in flight",
                         3,
                         builder -> builder.clients(5, Mix.READS, 15)
                                 .rounds(800, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST))
@@ -42,7 +42,7 @@ final class ReadScenarios {
                         event(CoverageEvent.READ_SERVED)),
                 Scenario.of(
                         "R3",
-                        "a new leader is asked before it has committed anything",
+                        "a new leader receives reads before it has committed anything",
                         3,
                         builder -> builder.clients(5, Mix.READS, 15)
                                 .rounds(
@@ -56,14 +56,14 @@ final class ReadScenarios {
                         event(CoverageEvent.READ_SERVED)),
                 Scenario.of(
                         "slow-leader",
-                        "a leader's disk takes seconds for each sync, those of the others do not",
+                        "a leader's disk takes seconds for each sync, while those of its peers are fast",
                         3,
                         builder -> builder.leases(4).rounds(8_000, new Step(0, Kind.SLOW_DISK, LEADER, 5_000, 4_000)),
                         fault(Kind.SLOW_DISK),
                         event(CoverageEvent.LEADER_CHANGED)),
                 Scenario.of(
                         "slow-disks",
-                        "the disks of all take seconds for each sync, so nobody would lead better",
+                        "all disks take seconds for each sync, so a leader change would not help",
                         3,
                         builder -> builder.leases(4)
                                 .rounds(

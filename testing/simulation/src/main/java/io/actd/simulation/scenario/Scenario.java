@@ -12,11 +12,11 @@ import java.util.function.ToLongFunction;
 /**
  * A situation that is simulated with many seeds.
  *
- * @param name as in the track record
+ * @param name its name in the track record
  * @param description describes the situation
- * @param members number of members at the start
- * @param setup sets clients and faults
- * @param requirements events that must occur; otherwise the scenario did not reach its situation
+ * @param members the initial cluster size
+ * @param setup configures clients and faults
+ * @param requirements the events that must occur; otherwise the scenario did not reach its situation
  */
 public record Scenario(
         String name, String description, int members, Consumer<PlanBuilder> setup, List<Requirement> requirements) {
@@ -33,7 +33,7 @@ public record Scenario(
 
         static Requirement crash(String failpoint) {
             return new Requirement(
-                    "death at " + failpoint, summary -> summary.crashes().getOrDefault(failpoint, 0L));
+                    "crash at " + failpoint, summary -> summary.crashes().getOrDefault(failpoint, 0L));
         }
 
         static Requirement event(CoverageEvent event) {

@@ -32,7 +32,10 @@ public record ScenarioResult(Scenario scenario, List<RunSummary> bySeed) {
         return bySeed.stream().flatMap(summary -> summary.failures().stream()).toList();
     }
 
-    /** The required events that occurred in fewer than half of the seeds: then the scenario does not test its bug. */
+    /**
+     * Describes the required events that occurred in fewer than half of the seeds; if there are any, the scenario does
+     * not test its bug.
+     */
     public List<String> unmetRequirements() {
         return scenario.requirements().stream()
                 .filter(requirement -> 2 * seedsWith(requirement) < bySeed.size())
@@ -47,7 +50,7 @@ public record ScenarioResult(Scenario scenario, List<RunSummary> bySeed) {
                 .count();
     }
 
-    /** One line with the results. */
+    /** Formats the results as one line. */
     public String summary() {
         var counts = scenario.requirements().stream()
                 .map(requirement -> requirement.description() + " "

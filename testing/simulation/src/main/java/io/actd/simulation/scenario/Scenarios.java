@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.Stream;
 
-/** All scenarios. */
+/** The catalogue of scenarios. */
 public final class Scenarios {
     private Scenarios() {}
 
@@ -26,7 +26,11 @@ public final class Scenarios {
         return all().stream().map(Scenario::name).toList();
     }
 
-    /** @throws NoSuchElementException if there is no scenario with that name */
+    /**
+     * Looks up a scenario.
+     *
+     * @throws NoSuchElementException if there is no scenario with that name
+     */
     public static Scenario named(String name) {
         return all().stream()
                 .filter(scenario -> scenario.name().equals(name))

@@ -10,7 +10,7 @@ import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
-/** Scenarios in which a watch could lose, repeat or invent changes (list W of the faults). */
+/** Scenarios in which a watch could lose, repeat or invent events (track record, series W). */
 final class WatchScenarios {
     private static final int NEVER = 1_000_000;
 
@@ -20,7 +20,7 @@ final class WatchScenarios {
         return List.of(
                 Scenario.of(
                         "W1",
-                        "watches of a member that was away and is sent the store",
+                        "watches of a member that was isolated and receives a snapshot",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .watches(5)
@@ -30,7 +30,7 @@ final class WatchScenarios {
                         event(CoverageEvent.PROGRESS_NOTIFIED)),
                 Scenario.of(
                         "W2",
-                        "watches that begin in the future, on members that are sent the store",
+                        "watches that start at a future revision, on members that receive a snapshot",
                         3,
                         builder -> builder.clients(4, Mix.WRITES, 15)
                                 .watches(5)
@@ -40,7 +40,7 @@ final class WatchScenarios {
                         event(CoverageEvent.WATCH_STARTED_IN_FUTURE)),
                 Scenario.of(
                         "W3",
-                        "watches that ask how far they have come while they read history",
+                        "watches that request progress while they read history",
                         3,
                         builder -> builder.clients(5, Mix.WRITES, 15)
                                 .watches(5)
@@ -60,7 +60,7 @@ final class WatchScenarios {
                         event(CoverageEvent.WATCH_COMPACTED)),
                 Scenario.of(
                         "W5",
-                        "compaction exactly at a deletion that watches have yet to be told of",
+                        "compaction exactly at a deletion that watches have not received yet",
                         3,
                         builder -> builder.clients(5, Mix.WRITES, 15)
                                 .watches(5)
@@ -80,14 +80,14 @@ final class WatchScenarios {
                         event(CoverageEvent.WATCH_COMPACTED)),
                 Scenario.of(
                         "W7",
-                        "watches with filters begin again and again on other members",
+                        "watches with filters resume repeatedly on other members",
                         3,
                         builder -> builder.watches(7).rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST)),
                         event(CoverageEvent.WATCH_RESUMED),
                         event(CoverageEvent.WATCH_READ_HISTORY)),
                 Scenario.of(
                         "W10",
-                        "watches of a store in which hardly anything happens",
+                        "watches of an almost idle store",
                         3,
                         builder -> builder.clients(1, Mix.MIXED, 1_000)
                                 .pauses(20_000)
@@ -96,7 +96,7 @@ final class WatchScenarios {
                         event(CoverageEvent.PROGRESS_NOTIFIED)),
                 Scenario.of(
                         "W13",
-                        "watches go on behind the last revision they had, through any break",
+                        "watches resume after their last revision, across any disconnect",
                         3,
                         builder -> builder.clients(5, Mix.WRITES, 8)
                                 .watches(5)

@@ -7,20 +7,20 @@ import org.apache.pekko.persistence.journal.EventAdapter;
 import org.apache.pekko.persistence.journal.EventSeq;
 
 /**
- * Shows a reader all batches that a member's log recovers and writes, without changing them. Pekko creates it by the name of its
- * class.
+ * An event adapter that passes all batches which a member's WAL recovers and writes to a listener, unchanged. Pekko
+ * instantiates it by class name.
  */
 public final class ObservedJournal implements EventAdapter {
-    /** Gets each batch, in order. */
+    /** Receives each batch, in order. */
     public interface Listener {
-        /** The log contained this batch when it was read at the start. */
+        /** Called for each batch that is recovered at startup. */
         void onRecovered(WalBatch batch);
 
-        /** The batch is about to be written; all batches written before it by this process are durable. */
+        /** Called before a batch is written; all earlier batches of this process are durable. */
         void onWrite(WalBatch batch);
     }
 
-    /** A reader that does nothing. */
+    /** Ignores all batches. */
     public static final Listener NO_OP = new Listener() {
         @Override
         public void onRecovered(WalBatch batch) {}
@@ -29,7 +29,7 @@ public final class ObservedJournal implements EventAdapter {
         public void onWrite(WalBatch batch) {}
     };
 
-    /** Passes a reader to an actor system. */
+    /** Passes a listener to an actor system. */
     static final class ListenerSetup extends Setup {
         private final Listener listener;
 
@@ -44,7 +44,7 @@ public final class ObservedJournal implements EventAdapter {
         this.listener = system.settings()
                 .setup()
                 .get(ListenerSetup.class)
-                .orElseThrow(() -> new IllegalStateException("nobody reads along"))
+                .orElseThrow(() -> new IllegalStateException("the actor system has no ListenerSetup"))
                 .listener;
     }
 

@@ -8,11 +8,11 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All waiting tasks of all processes. It alone decides the order in a simulation: it picks one of the tasks that may run now at
- * random. If there is none, time advances to the next task. So the same seed and tasks give the same order.
+ * The pending tasks of all processes, and the only source of ordering in a simulation. It picks one of the runnable
+ * tasks at random; if there is none, time advances to the next task. So the same seed and tasks give the same order.
  *
- * <p>A task may spend virtual time ({@link #spend}), for example to wait for a disk. Tasks that it starts begin only after that
- * time, and so do other tasks of the same lane (an actor's mailbox). For one thread only.
+ * <p>A task may block for virtual time ({@link #spend}), for example on a disk. Tasks that it submits start only after
+ * that time, and so do other tasks of the same lane (an actor's mailbox). Not thread-safe.
  */
 public final class RunQueue {
     private static final class Task {
@@ -58,7 +58,7 @@ public final class RunQueue {
         this.trace = trace;
     }
 
-    /** From now on, tasks for other threads may start up to {@code nanos} later, as on a busy machine. */
+    /** Lets submitted tasks start up to {@code nanos} late, as on a busy host. */
     public void setMaxSchedulingDelay(long nanos) {
         schedulingDelayNanos = nanos;
     }
@@ -78,11 +78,12 @@ public final class RunQueue {
         return steps;
     }
 
+    /** The trace to which every step is added. */
     public Trace trace() {
         return trace;
     }
 
-    /** Lets the running task wait, for example for a disk. */
+    /** Blocks the running task for this virtual time, for example on a disk. */
     public void spend(long nanos) {
         spentNanos += nanos;
     }
@@ -95,8 +96,8 @@ public final class RunQueue {
     }
 
     /**
-     * Runs it at once if the running task has not waited. Otherwise it runs at the end of the wait, before all other tasks of
-     * that moment, and in the order of the calls.
+     * Runs the task immediately if the running task has not blocked. Otherwise runs it when the blocking ends, before
+     * all other tasks of that instant, and in call order.
      */
     void afterBlocking(VirtualProcess process, Runnable run) {
         if (spentNanos == 0) {
@@ -108,7 +109,7 @@ public final class RunQueue {
         add(task);
     }
 
-    /** Runs the task after that virtual time. Running the result cancels it. */
+    /** Runs the task after that virtual time; returns an action that cancels it. */
     Runnable after(VirtualProcess process, long delayNanos, String label, Runnable run) {
         var task = new Task(process, run, label, run, now() + Math.max(0, delayNanos));
         add(task);
@@ -125,7 +126,7 @@ public final class RunQueue {
 
     private void add(Task task) {
         if (Thread.currentThread() != thread) {
-            foreignThreadError = new IllegalStateException("a foreign thread has work: " + Thread.currentThread());
+            foreignThreadError = new IllegalStateException("task submitted from another thread: " + Thread.currentThread());
             throw foreignThreadError;
         }
         task.order = added++;
@@ -133,7 +134,7 @@ public final class RunQueue {
         else scheduled.add(task);
     }
 
-    /** Runs one task; false if nothing is left to run up to that time. */
+    /** Runs one task; returns false if none is due by {@code untilNanos}. */
     public boolean step(long untilNanos) {
         while (true) {
             if (ready.isEmpty()) {

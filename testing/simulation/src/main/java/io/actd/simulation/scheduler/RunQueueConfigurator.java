@@ -27,7 +27,7 @@ public final class RunQueueConfigurator extends MessageDispatcherConfigurator {
         return dispatcher;
     }
 
-    /** If an actor sends a message after it has waited for its disk, the message arrives only at the end of the wait. */
+    /** Delays the messages that an actor sends after blocking on its disk until the blocking ends. */
     private static final class RunQueueDispatcher extends Dispatcher {
         private final VirtualProcess process;
 

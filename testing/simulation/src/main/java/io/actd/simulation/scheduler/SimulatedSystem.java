@@ -40,7 +40,7 @@ public final class SimulatedSystem {
     /**
      * Creates the actor system of a process. Its guardian starts with the next steps of the queue.
      *
-     * @param listener gets all batches that its log recovers and writes
+     * @param listener receives all batches that its WAL recovers and writes
      */
     public static <T> ActorSystem<T> create(
             VirtualProcess process, Behavior<T> guardian, ObservedJournal.Listener listener) {
@@ -49,8 +49,8 @@ public final class SimulatedSystem {
     }
 
     /**
-     * Hides files that each new actor system would read again, because this takes most of its start: the manifests of all jars,
-     * and the default settings, which {@link #config} already has.
+     * Hides files that each new actor system would read again, which dominates its startup time: the manifests of all
+     * jars, and the default settings, which {@link #config} already contains.
      */
     private static final class ResourceHidingLoader extends ClassLoader {
         private static final Set<String> HIDDEN = Set.of("META-INF/MANIFEST.MF", "reference.conf");
@@ -68,10 +68,10 @@ public final class SimulatedSystem {
     private static Config config() {
         var all = ConfigFactory.parseString("""
                         pekko {
-                          # The one logger whose start nobody waits for; what counts is logged through SLF4J.
+                          # The only logger that starts without blocking; actd itself logs through SLF4J.
                           loggers = ["org.apache.pekko.event.Logging$StandardOutLogger"]
                           use-slf4j = off
-                          # What they start is waited for, and nothing here needs it.
+                          # These block while they start, and the simulation needs none of them.
                           library-extensions = []
                           loglevel = OFF
                           stdout-loglevel = OFF
@@ -96,10 +96,10 @@ public final class SimulatedSystem {
 
     /** Removes settings that no simulated member uses, because Pekko Persistence merges all settings at each start. */
     private static Config withoutUnused(Config all) {
-        var withoutUnused = all.withOnlyPath("pekko").withFallback(all.withOnlyPath("actd"));
-        for (var unused : UNUSED) withoutUnused = withoutUnused.withoutPath(unused);
+        var reduced = all.withOnlyPath("pekko").withFallback(all.withOnlyPath("actd"));
+        for (var unused : UNUSED) reduced = reduced.withoutPath(unused);
         var emptySections = UNUSED.stream().map(path -> path + " {}").collect(Collectors.joining("\n"));
-        return withoutUnused.withFallback(ConfigFactory.parseString(emptySections));
+        return reduced.withFallback(ConfigFactory.parseString(emptySections));
     }
 
     /** Makes all dispatchers use the run queue. Each object with the setting {@code executor} is a dispatcher. */

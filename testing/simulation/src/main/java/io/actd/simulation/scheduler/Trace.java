@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trace of a simulation: a hash over all steps and events, and lines of text if there is a reader. Equal hashes mean that the
- * same tasks ran in the same processes at the same times, with the same messages and answers.
+ * The trace of a simulation: a hash over all steps and events, and optionally lines of text. Equal hashes mean that the
+ * same tasks ran in the same processes at the same times, with the same messages and responses.
  */
 public final class Trace {
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -13,21 +13,26 @@ public final class Trace {
     private final @Nullable Consumer<String> lines;
     private long hash = 0xcbf29ce484222325L;
 
-    /** @param lines gets each line; null for none, then no text is formatted */
+    /**
+     * Creates an empty trace.
+     *
+     * @param lines receives each line; if null, no text is formatted
+     */
     public Trace(@Nullable Consumer<String> lines) {
         this.lines = lines;
     }
 
+    /** Returns the hash of everything recorded so far. */
     public long hash() {
         return hash;
     }
 
-    /** True if there is a reader for the lines. */
+    /** Returns whether lines of text are produced. */
     public boolean isPrinting() {
         return lines != null;
     }
 
-    /** A task of a process runs. */
+    /** Records that a task of a process runs. */
     public void step(long nowNanos, String process, String label) {
         mix(nowNanos);
         mix(process.hashCode());
@@ -35,7 +40,7 @@ public final class Trace {
         if (lines != null) line(nowNanos, process, label);
     }
 
-    /** An important event: a message, a fault or an answer. Its text must be the same in every run. */
+    /** Records a message, a fault or a response. Its text must be the same in every run. */
     public void event(long nowNanos, String process, String text) {
         mix(nowNanos);
         mix(process.hashCode());
@@ -43,7 +48,7 @@ public final class Trace {
         if (lines != null) line(nowNanos, process, "  " + text);
     }
 
-    /** A line for the reader that is not part of the hash. */
+    /** Prints a line that is not part of the hash. */
     public void note(long nowNanos, String process, String text) {
         if (lines != null) line(nowNanos, process, "  " + text);
     }

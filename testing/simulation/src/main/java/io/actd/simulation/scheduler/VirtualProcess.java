@@ -28,7 +28,11 @@ public final class VirtualProcess {
     private boolean paused;
     private long parkedTasks;
 
-    /** @param clockRate seconds that its clock counts in a true second */
+    /**
+     * Creates a running process.
+     *
+     * @param clockRate the rate of its clock relative to virtual time; 1 is exact
+     */
     public VirtualProcess(String name, RunQueue queue, double clockRate) {
         this.name = name;
         this.queue = queue;
@@ -52,14 +56,17 @@ public final class VirtualProcess {
         }
     }
 
+    /** The name of the process in the trace. */
     public String name() {
         return name;
     }
 
+    /** Returns false after {@link #kill}. */
     public boolean isAlive() {
         return alive;
     }
 
+    /** Returns true between {@link #pause} and {@link #resume}. */
     public boolean isPaused() {
         return paused;
     }
@@ -75,6 +82,7 @@ public final class VirtualProcess {
         paused = true;
     }
 
+    /** Makes the tasks that became due during the pause runnable. */
     public void resume() {
         paused = false;
         var all = List.copyOf(parked);
@@ -97,7 +105,7 @@ public final class VirtualProcess {
         return (long) (queue.now() * clockRate);
     }
 
-    /** Runs the task in this process after that time of its own clock. Running the result cancels it. */
+    /** Runs the task in this process after a delay on its own clock; returns an action that cancels it. */
     public Runnable after(long delayNanos, String label, Runnable run) {
         return queue.after(this, (long) (delayNanos / clockRate), label, run);
     }
@@ -107,12 +115,12 @@ public final class VirtualProcess {
         queue.submit(this, run, label, run);
     }
 
-    /** Runs it now, or at the end of the running task's wait. */
+    /** See {@link RunQueue#afterBlocking}. */
     void afterBlocking(Runnable run) {
         queue.afterBlocking(this, run);
     }
 
-    /** A thread pool of this process, as large as it needs to be. */
+    /** Returns an unbounded thread pool of this process. */
     ExecutorService executor(String pool) {
         return new Pool(pool);
     }
@@ -136,7 +144,9 @@ public final class VirtualProcess {
                     : pool;
         }
 
-        /** Removes the number at the end: Pekko numbers some actors over all systems of a JVM, so it differs between runs. */
+        /**
+         * Strips trailing digits: Pekko numbers some actors across all systems of a JVM, so they differ between runs.
+         */
         private String withoutNumber(String name) {
             int end = name.length();
             while (end > 0 && Character.isDigit(name.charAt(end - 1))) end--;

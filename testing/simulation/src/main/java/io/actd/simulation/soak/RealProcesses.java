@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Runs the tests with real processes in rounds, and adds their counts to the {@link SoakReport}.
+ * Runs the multi-JVM tests in rounds, and adds their counts to the {@link SoakReport}.
  *
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
@@ -25,12 +25,12 @@ final class RealProcesses {
     private static final Duration COMMAND_TIMEOUT = Duration.ofHours(2);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Every test of every module except {@code multi-jvm-tests}, whose stories would take hours at this scale. */
+    /** All tests of all modules except {@code multi-jvm-tests}, whose fault tests would take hours at this scale. */
     private static final String FULL_TESTS = """
             mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dfaults.scale=8 -Djoin.rounds=50""";
 
-    /** The plug-ins for Pekko once more, with the newest Pekko and against etcd. */
+    /** The Pekko plugins again, with the newest Pekko and against etcd. */
     private static final String PLUGIN_TESTS = """
             mvn -B -Dfast -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
@@ -39,7 +39,7 @@ final class RealProcesses {
             mvn -B -Dfast -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
-    /** The stories in which the storage engine matters. */
+    /** The multi-JVM tests that depend on the storage engine. */
     private static final String ENGINE_TESTS =
             "CrashIT,PowerLostIT,SingleMemberPowerLostIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
 
@@ -53,7 +53,9 @@ final class RealProcesses {
         this(project, COMMAND_TIMEOUT);
     }
 
-    /** @param timeout the longest time for a command */
+    /**
+     * @param timeout the maximum time for a command
+     */
     RealProcesses(Path project, Duration timeout) {
         this.project = project;
         this.timeout = timeout;
@@ -61,13 +63,13 @@ final class RealProcesses {
         this.report = new SoakReport(project);
     }
 
-    /** Packages the product, then runs rounds for that time; true if nothing failed. */
+    /** Packages actd, then runs rounds for that time; returns true if nothing failed. */
     boolean run(double seconds, long firstSeed) throws IOException {
         var packaging =
                 List.of("mvn", "-B", "-q", "-Dfast", "-DskipTests", "-pl", "node,multi-jvm-tests", "-am", "package");
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
         if (!succeeds(packaging, log)) {
-            System.out.println("stories: packaging failed, see " + log);
+            System.out.println("multi-JVM tests: packaging failed, see " + log);
             return false;
         }
         long terminate = System.nanoTime() + (long) (seconds * 1e9);
@@ -85,7 +87,10 @@ final class RealProcesses {
         return rounds.next((endNanos - System.nanoTime()) / 1e9);
     }
 
-    /** The names of all tests with real processes, also those that {@code ./check} leaves out, and the failover. */
+    /**
+     * Returns the names of all multi-JVM tests, including those that {@code ./check} skips, and the failover
+     * measurement.
+     */
     List<String> testNames() throws IOException {
         try (var files = Files.walk(project.resolve("multi-jvm-tests/src/test/java"))) {
             var tests = files.map(file -> file.getFileName().toString())
@@ -95,12 +100,12 @@ final class RealProcesses {
         }
     }
 
-    /** Runs those tests in full of which {@code ./check} runs only a part; true if they succeeded. */
+    /** Runs the full versions of the tests that {@code ./check} runs only in part; returns true if they pass. */
     boolean testInFull() throws IOException {
         boolean ok = testInFull("tests", FULL_TESTS);
-        ok &= testInFull("stories", MULTI_JVM_TESTS + "'io.actd.multijvm.**.*IT'");
-        ok &= testInFull("stories on RocksDB", "ETCD_BACKEND=rocksdb " + MULTI_JVM_TESTS + ENGINE_TESTS);
-        return testInFull("tests of plug-ins", PLUGIN_TESTS) && ok;
+        ok &= testInFull("multi-JVM tests", MULTI_JVM_TESTS + "'io.actd.multijvm.**.*IT'");
+        ok &= testInFull("multi-JVM tests on RocksDB", "ETCD_BACKEND=rocksdb " + MULTI_JVM_TESTS + ENGINE_TESTS);
+        return testInFull("plugin tests", PLUGIN_TESTS) && ok;
     }
 
     private boolean testInFull(String label, String command) throws IOException {
@@ -110,7 +115,7 @@ final class RealProcesses {
         return ok;
     }
 
-    /** Runs one round, and adds its counts to the page; true if nothing failed. */
+    /** Runs one round, and adds its counts to the report; returns true if nothing failed. */
     boolean run(Round round) throws IOException {
         long startNanos = System.nanoTime();
         int before = lines().size();
@@ -120,7 +125,7 @@ final class RealProcesses {
         for (var command : round.commands(logs))
             if (!succeeds(command, logs.resolve("output.log"))) failed.add(command);
         var counts = countsSince(before);
-        if (!failed.isEmpty()) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round was ended
+        if (!failed.isEmpty()) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round timed out
         report.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
         System.out.printf(
                 "seed %d: %d tests at scale %d in %.0f s: %s%n",
@@ -146,7 +151,7 @@ final class RealProcesses {
     }
 
     private void printReplayCommands(Round round, List<List<String>> failed, Path logs) throws IOException {
-        System.out.println("FAILED, see " + logs + "; to play it again:");
+        System.out.println("FAILED, see " + logs + "; to run it again:");
         for (var testName : round.testNames()) {
             boolean isTest = !testName.equals(Round.FAILOVER);
             if (isTest ? reportedAsFailed(testName) : failed.contains(round.failover()))
@@ -189,7 +194,7 @@ final class RealProcesses {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
             if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) return process.exitValue() == 0;
-            System.out.println("not over after " + timeout.toMinutes() + " minutes: " + String.join(" ", command));
+            System.out.println("timed out after " + timeout.toMinutes() + " minutes: " + String.join(" ", command));
             return false;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -207,7 +212,7 @@ final class RealProcesses {
         }
     }
 
-    /** Ends a process and all its descendants, and returns when they are gone. */
+    /** Terminates a process and all its descendants, and waits until they have exited. */
     private static void terminate(Process process) {
         var all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();

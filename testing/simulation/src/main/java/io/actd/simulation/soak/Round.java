@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Some tests with real processes, run once with one seed.
+ * A set of multi-JVM tests, run once with one seed.
  *
- * @param seed for the random requests of the clients
- * @param testNames names of test classes, and {@link #FAILOVER}
+ * @param seed seeds the random requests of the clients
+ * @param testNames the names of test classes, and {@link #FAILOVER}
  * @param scale how many times as long as in {@code ./check} each test runs
  */
 record Round(long seed, List<String> testNames, int scale) {
@@ -17,7 +17,7 @@ record Round(long seed, List<String> testNames, int scale) {
 
     private static final int KILLS = 4;
 
-    /** How late a lease may end: half the time that is allowed when many tests share a machine. */
+    /** How late a lease may expire: half of what is allowed when many tests share a host. */
     private static final int GRACE_MILLIS = 1_000;
 
     /** The commands that run all tests, in this order. Failed tests leave their logs in {@code logs}. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Distributes tests to rounds, as many to a round as there is time for. All tests run once before any runs a second time. */
+/** Assigns tests to rounds, as many per round as there is time for. Every test runs once before any runs twice. */
 final class Rounds {
     private static final double MAX_ROUND_SECONDS = 600;
     private static final double START_SECONDS = 30;
@@ -17,7 +17,7 @@ final class Rounds {
     private long seed;
     private int roundCount;
     private double elapsedSeconds;
-    private int completedUnits; // stories × scale
+    private int completedUnits; // tests × scale
 
     /** @param seed of the first round; each later round has the next seed */
     Rounds(List<String> testNames, long seed) {
@@ -37,7 +37,7 @@ final class Rounds {
         return Optional.of(new Round(seed++, chosen, scale));
     }
 
-    /** Learns from a finished round how long tests take on this machine. */
+    /** Updates the estimate of how long a test takes on this host. */
     void recordDuration(Round round, double seconds) {
         elapsedSeconds += Math.max(0, seconds - START_SECONDS);
         completedUnits += round.testNames().size() * round.scale();

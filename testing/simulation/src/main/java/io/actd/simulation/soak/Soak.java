@@ -24,27 +24,31 @@ import picocli.CommandLine.Parameters;
 
 /** Runs new seeds for a given time, and adds the counts to {@code docs/design/test-results.md}; see {@code testing/soak --help}. */
 @Command(name = "testing/soak", mixinStandardHelpOptions = true, sortOptions = false, description = """
-        The first half of the time it runs simulations of new seeds on T threads (all cores) and checks all that was \
-        seen; every ten minutes and at the end it adds what was counted to docs/design/test-results.md. The other half it plays the \
-        stories of real processes, a round of at most ten minutes after another, each with a seed of its own and its \
-        stories once, twice or three times as long as in ./check, and adds what each round counted. A round that would \
-        not be over in time is not begun. --simulation and --real-processes spend all the time on one of the two.
+        Spends half of MINUTES on simulations and half on multi-JVM tests, and adds the counts to \
+        docs/design/test-results.md. --simulation and --real-processes spend all the time on one of the two.
 
-        FIRST is taken from the clock if not given. A failure prints its command, the first of a simulation a smaller \
-        one, too; that of a round leaves its logs in multi-jvm-tests/target/soak/SEED. Afterwards the status is 1.
+        Simulations run new seeds on T threads (default: all CPUs), starting at FIRST (default: derived from the \
+        clock). Their counts are saved every ten minutes and at the end.
 
-        Simulations begin with clusters on disks that lie, and with members that go on with an empty disk. All stops \
-        if that goes unnoticed. Then a log of 64 KiB is cut at every byte, and each bit of it flipped. Then all tests \
-        of all modules run in full, also those that ./check leaves out. That takes an hour or more on two cores, in \
-        addition to MINUTES.
+        Multi-JVM tests run in rounds of at most ten minutes. Each round has its own seed, and runs its tests one, \
+        two or three times as long as ./check does. A round that would not finish in time is not started.
+
+        A failure prints the command that reproduces it; the first failed simulation is also shrunk. A failed round \
+        keeps its logs in multi-jvm-tests/target/soak/SEED. After any failure the exit status is 1.
+
+        Three steps precede the simulations and take an hour or more on two CPUs, in addition to MINUTES:
+        1. Control runs with disks that ignore syncs, and with members that keep their id on an empty disk. If \
+        either goes undetected, the soak exits with status 3.
+        2. A WAL of 64 KiB is truncated at every byte, and each of its bits is flipped.
+        3. All tests of all modules run in full, including those that ./check skips.
         """)
 public final class Soak implements Callable<Integer> {
     private static final int CONTROL_SEEDS = 40;
     private static final int IDENTITY_SEEDS = 300;
 
     /**
-     * The part of the clusters with lost data, on disks that do not sync, in which a checker must find a broken promise. It can
-     * not be all: some lost data are not needed any more, or files survive the power loss by chance.
+     * The share of runs with lost data, on disks that ignore syncs, in which a checker must report a violation. It
+     * cannot be all of them: some lost data is no longer needed, or files survive the power loss by chance.
      */
     private static final double MIN_DETECTION_RATE = 0.6;
 
@@ -73,12 +77,15 @@ public final class Soak implements Callable<Integer> {
             description = "size of the simulated clusters; by default the seed chooses it")
     private int members;
 
-    @Option(names = "--threads", paramLabel = "T", description = "simulations that run at a time")
+    @Option(names = "--threads", paramLabel = "T", description = "number of simulations that run in parallel")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     private Soak() {}
 
-    /** Exits with 1 if a promise was broken, with 3 if the control run found nothing. */
+    /**
+     * Runs the command; exits with status 1 if an invariant was violated, and with 3 if an injected bug went
+     * undetected.
+     */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Soak()).execute(args));
     }
@@ -100,12 +107,12 @@ public final class Soak implements Callable<Integer> {
 
     private boolean simulate() throws IOException {
         if (!detectsLyingDisks()) {
-            System.out.println("soak: disks that lie went unnoticed, what follows would mean nothing");
+            System.out.println("soak: disks that ignore syncs went undetected, so the checks cannot be trusted");
             System.exit(3);
         }
         if (!detectsIgnoredIdentities()) {
             System.out.println(
-                    "soak: members that go on with an empty disk went unnoticed, what follows would mean nothing");
+                    "soak: members that keep their id on an empty disk went undetected, so the checks cannot be trusted");
             System.exit(3);
         }
         boolean ok = checkWalCorruption();
@@ -120,19 +127,22 @@ public final class Soak implements Callable<Integer> {
         var result = SimulationRunner.run(plans, threads, false, failure -> {});
         long detected = result.runsWithDetectedLoss();
         System.out.printf(
-                "control: of %d clusters on disks that lie %d lost something, %d of these were found out%n",
+                "control: of %d clusters on disks that ignore syncs, %d lost data and %d of those were detected%n",
                 CONTROL_SEEDS, result.runsWithLostData(), detected);
         return detected >= MIN_DETECTION_RATE * result.runsWithLostData() && detected > 0;
     }
 
-    /** Without identities, an empty disk votes for a leader that lacks what the lost disk had acknowledged. */
+    /**
+     * Without disk identities, a member on an empty disk votes for a leader that lacks what its lost disk had
+     * acknowledged.
+     */
     private boolean detectsIgnoredIdentities() {
         var found = LongStream.range(seed, seed + IDENTITY_SEEDS)
                 .mapToObj(s -> Plan.mixed(s, 3).with(InjectedBug.NO_IDENTITIES))
                 .filter(plan -> Simulation.run(plan).violations().stream()
                         .anyMatch(violation -> !violation.startsWith("LIVENESS")))
                 .findFirst();
-        found.ifPresent(plan -> System.out.println("control: " + plan.command() + " finds a broken promise"));
+        found.ifPresent(plan -> System.out.println("control: " + plan.command() + " violates an invariant, as expected"));
         return found.isPresent();
     }
 
@@ -141,7 +151,7 @@ public final class Soak implements Callable<Integer> {
         var flips = check.checkBitFlips();
         var truncations = check.checkTruncations();
         System.out.printf(
-                "log: %d bits flipped were detected, %d harmless: all was there; %d cuts%n",
+                "WAL: %d bit flips detected, %d harmless; %d truncations%n",
                 flips.detected(), flips.harmless(), truncations.tried());
         flips.problems().forEach(System.out::println);
         truncations.problems().forEach(System.out::println);

@@ -29,7 +29,7 @@ final class SoakReport {
         }
     }
 
-    /** The rows with the number of runs, and of runs that broke a promise or did not finish. */
+    /** The rows with the number of runs, and of runs that violated an invariant or did not finish. */
     static final String RUNS = "runs";
 
     static final String FAILED = "failed runs";

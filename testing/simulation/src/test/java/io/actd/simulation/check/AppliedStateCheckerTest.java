@@ -71,8 +71,8 @@ class AppliedStateCheckerTest {
     }
 
     /**
-     * Three members apply the same entries in steps of different sizes, and each is checked after every step. One has a wrong
-     * state.
+     * Three members apply the same entries in steps of different sizes, and each is checked after every step. Then one
+     * reports a wrong state.
      */
     @ParameterizedTest
     @EnumSource
@@ -101,6 +101,6 @@ class AppliedStateCheckerTest {
     void eventsOfRevisionDiffer_isReported() {
         states.checkRevision("m1", 11, 123_456);
         states.checkRevision("m2", 11, 123_457);
-        assertEquals(List.of("STATE_MACHINE_SAFETY revision 11 of m2 is not that of m1"), violations);
+        assertEquals(List.of("STATE_MACHINE_SAFETY revision 11 of m2 differs from that of m1"), violations);
     }
 }

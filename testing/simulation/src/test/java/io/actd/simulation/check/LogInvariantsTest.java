@@ -58,7 +58,7 @@ class LogInvariantsTest {
         invariants.onAcknowledged(new AppendEntriesResponse(member, 9, term, matchIndex, false, EntryId.ZERO));
     }
 
-    // ---- what is written
+    // ---- writes
 
     @Test
     void hardStateRegresses_isReported() {
@@ -79,7 +79,7 @@ class LogInvariantsTest {
         assertEquals(List.of("HARD_STATE_MONOTONIC"), violations);
     }
 
-    // ---- what a restart keeps
+    // ---- restarts
 
     @Test
     void restartWithCompleteLog_isAccepted() {
@@ -236,7 +236,7 @@ class LogInvariantsTest {
         assertEquals(List.of("WRITTEN_BEFORE_APPLIED"), violations);
     }
 
-    /** D2: no entry is applied and answered before its batch is synced. */
+    /** D2: no entry is applied and acknowledged before its batch is synced. */
     @Test
     void appliedEntryLost_isReported() {
         start(1);
@@ -257,7 +257,7 @@ class LogInvariantsTest {
         assertEquals(List.of(), violations);
     }
 
-    // ---- what members have in common
+    // ---- invariants across members
 
     @Test
     void twoEntriesWithSameId_violateLogMatching() {

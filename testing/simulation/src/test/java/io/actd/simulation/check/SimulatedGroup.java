@@ -15,11 +15,11 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simple model of three members that keep Raft's promises, with elections, appends, commits and restarts one at a time. It
- * reports each step to {@link RaftInvariants}, as real members do. With a {@link Flaw}, one member breaks a promise once.
+ * A simple model of three correct Raft members, with elections, appends, commits and restarts one at a time. It reports
+ * each step to {@link RaftInvariants}, as real members do. With a {@link Flaw}, one member violates an invariant once.
  */
 final class SimulatedGroup {
-    /** A mistake of a member, with the promise that it breaks. */
+    /** A mistake of a member, with the invariant that it violates. */
     enum Flaw {
         LEADS_A_TERM_OF_ANOTHER("ELECTION_SAFETY"),
         SENDS_AS_LEADER_IN_A_TERM_OF_ANOTHER("ELECTION_SAFETY"),
@@ -101,7 +101,7 @@ final class SimulatedGroup {
      * The result of the checker.
      *
      * @param flawed whether the flaw occurred
-     * @param rules the promises that the checker reports as broken
+     * @param rules the invariants that the checker reports as broken
      */
     record Result(boolean flawed, List<String> rules) {}
 
@@ -238,7 +238,7 @@ final class SimulatedGroup {
                 raft(new Message.AppendEntriesResponse(member.id, 0, member.term, match, false, EntryId.ZERO)));
     }
 
-    // ---- lives
+    // ---- restarts
 
     private void restart(Member member) {
         if (member == leader) leader = null;

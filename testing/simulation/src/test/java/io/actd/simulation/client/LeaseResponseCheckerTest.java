@@ -11,17 +11,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Gives the holder of a lease correct answers, or one wrong answer among them. */
+/** Feeds the checker correct responses, or one wrong response among them. */
 class LeaseResponseCheckerTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long MAX_LATENCY_NANOS = 200_000_000L;
     private static final Limits LIMITS = new Limits(1.1, 0.9, SECOND, SECOND);
     private static final int SEEDS = 250;
     private static final int HALF_TTL_SECONDS = 20;
-    /** Half the life, plus two checkpoints, a tick and a moment, each rounded up, plus the second that a new leader adds. */
+    /**
+     * Half the TTL, plus two checkpoints, a tick and a commit, each rounded up, plus the second that a new leader adds.
+     */
     private static final int MAX_CHECKPOINTED_SECONDS = HALF_TTL_SECONDS + 6;
 
-    /** A wrong answer, with the promise that it breaks. */
+    /** A wrong response, with the invariant that it violates. */
     private enum WrongResponse {
         RENEWED_AFTER_EXPIRY("LEASE_STAYS_GONE"),
         ALIVE_AFTER_EXPIRY("LEASE_STAYS_GONE"),
@@ -68,7 +70,7 @@ class LeaseResponseCheckerTest {
             }
         }
 
-        /** Renews the lease by a call at that time, and returns the time of the answer. */
+        /** Renews the lease by a call at that time, and returns the time of the response. */
         private long renew(long call) {
             lastRenewalCall = call;
             renewed = call + random.nextLong(MAX_LATENCY_NANOS);
@@ -92,12 +94,12 @@ class LeaseResponseCheckerTest {
             if (!what.isEmpty()) violations.add(what.substring(0, what.indexOf(' ')));
         }
 
-        /** Longer than a lease with this life may exist. */
+        /** Returns a time longer than a lease with this TTL may exist. */
         long maxLifetime() {
             return (long) ((lease.ttlNanos() + 2 * SECOND) / LIMITS.slowestClock());
         }
 
-        /** Another lease, of which a settled leader has just said that half of its life remains. */
+        /** Returns another lease, for which a stable leader has just reported that half of its TTL remains. */
         LeaseResponseChecker halfExpiredLease() {
             var other = new LeaseResponseChecker(8, "other", 2 * HALF_TTL_SECONDS, LIMITS, now, now);
             now += HALF_TTL_SECONDS * SECOND;
@@ -165,7 +167,7 @@ class LeaseResponseCheckerTest {
         }
     }
 
-    /** Spec L-6, L-7: each new leader may begin with the recorded life again. */
+    /** Spec L-6, L-7: each new leader may start from the checkpointed TTL again. */
     @Test
     void successiveLeaders_mayEachRestoreCheckpointedTtl() {
         var run = new LeaseRun(1);
@@ -176,7 +178,7 @@ class LeaseResponseCheckerTest {
         assertEquals(List.of(), run.violations);
     }
 
-    /** A keep-alive without an answer may have renewed the lease, even later. */
+    /** A keep-alive without a response may have renewed the lease, even later. */
     @Test
     void keepAliveWithUnknownOutcome_mayHaveRestoredFullTtl() {
         var run = new LeaseRun(1);
@@ -186,7 +188,9 @@ class LeaseResponseCheckerTest {
         assertEquals(List.of(), run.violations);
     }
 
-    /** After its holder has asked to revoke it, a lease may be gone at any time, and any remaining life is allowed. */
+    /**
+     * Once its client has sent a revocation, a lease may be gone at any time, and any lower remaining TTL is allowed.
+     */
     @Test
     void revokedLease_mayBeGoneAtOnce() {
         var run = new LeaseRun(1);

@@ -52,7 +52,7 @@ class LivenessCheckerTest {
 
         @Override
         public ObservedJournal.Listener walListener(Host host) {
-            throw new AssertionError("nobody starts it");
+            throw new AssertionError("the host is never started");
         }
 
         @Override
@@ -68,7 +68,7 @@ class LivenessCheckerTest {
         assertEquals(List.of(), rules);
         liveness.onCallCompleted(one, RECOVERED, UNKNOWN);
         liveness.onCallCompleted(one, RECOVERED, CallResult.NotSent.INSTANCE);
-        assertEquals(List.of("ANSWERS_IN_CALM", "ANSWERS_IN_CALM"), rules);
+        assertEquals(List.of("AVAILABLE_WITHOUT_FAULTS", "AVAILABLE_WITHOUT_FAULTS"), rules);
     }
 
     @Test
@@ -91,7 +91,7 @@ class LivenessCheckerTest {
         liveness.onCallCompleted(one, RECOVERED, new CallResult.Failure(EtcdError.COMPACTED));
         assertEquals(List.of(), rules);
         liveness.onCallCompleted(one, RECOVERED, new CallResult.Failure(EtcdError.NO_LEADER));
-        assertEquals(List.of("ANSWERS_IN_CALM"), rules);
+        assertEquals(List.of("AVAILABLE_WITHOUT_FAULTS"), rules);
     }
 
     @Test

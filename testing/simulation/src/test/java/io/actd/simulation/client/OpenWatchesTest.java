@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests which answers are allowed on a stream with several watches, and in which order. */
+/** Tests which responses are allowed on a stream with several watches, and in which order. */
 class OpenWatchesTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
@@ -69,7 +69,7 @@ class OpenWatchesTest {
         createBoth(3);
         assertAccepted(created(0), created(3), event(3, 9), event(0, 7));
         assertEquals(List.of(7L, 9L), List.of(one.seenRevision(), other.seenRevision()));
-        assertViolates("WATCH_OWN_ANSWERS", event(1, 10));
+        assertViolates("WATCH_KNOWN_ID", event(1, 10));
     }
 
     @Test
@@ -80,7 +80,7 @@ class OpenWatchesTest {
         assertAccepted(rejected());
         assertEquals(List.of(one), watches.drainClosed());
         watches.create(one, 2);
-        assertViolates("WATCH_REFUSALS", rejected());
+        assertViolates("WATCH_REJECTIONS", rejected());
     }
 
     @Test
@@ -102,7 +102,7 @@ class OpenWatchesTest {
         assertAccepted(response(0, 0).setCanceled(true).setCompactRevision(4).build());
         assertEquals(List.of(other, one), watches.drainClosed());
         assertEquals(4, one.create().getStartRevision());
-        assertViolates("WATCH_OWN_ANSWERS", event(3, 9));
+        assertViolates("WATCH_KNOWN_ID", event(3, 9));
     }
 
     @Test
@@ -137,7 +137,7 @@ class OpenWatchesTest {
         assertAccepted(created(3), response(3, 6).setCanceled(true).build());
     }
 
-    /** At its end, a simulation waits until no watch lacks anything. */
+    /** Before it finishes, a simulation waits until no watch is missing events. */
     @Test
     void matchingEvent_isMissingUntilDeliveredOrCoveredByProgress() {
         createBoth(3);
@@ -155,12 +155,12 @@ class OpenWatchesTest {
                 new Filter(ByteString.copyFromUtf8("l"), ByteString.EMPTY, true, true, false), 1, recorder);
         var log = List.of(event(0, 7).getEvents(0));
         assertEquals(List.of(false, false), List.of(deletes.isMissingEvents(log), elsewhere.isMissingEvents(log)));
-        assertTrue(watchFrom(0).isMissingEvents(List.of()), "its creation was not answered");
+        assertTrue(watchFrom(0).isMissingEvents(List.of()), "its creation was not confirmed");
     }
 
     @Test
     void requestedProgress_advancesAllWatchesAndRequiresOne() {
-        assertViolates("WATCH_OWN_ANSWERS", response(-1, 12).build());
+        assertViolates("WATCH_KNOWN_ID", response(-1, 12).build());
         createBoth(3);
         assertAccepted(created(0), created(3), response(-1, 12).build());
         assertEquals(List.of(12L, 12L), List.of(one.seenRevision(), other.seenRevision()));
@@ -170,7 +170,7 @@ class OpenWatchesTest {
     void progressBelowStartRevision_isReported() {
         createBoth(3);
         assertAccepted(created(0), created(3), response(0, 8).build());
-        assertViolates("WATCH_NOTES_BEGIN_AT_START", response(-1, 8).build());
-        assertViolates("WATCH_NOTES_BEGIN_AT_START", response(3, 8).build());
+        assertViolates("WATCH_PROGRESS_FROM_START", response(-1, 8).build());
+        assertViolates("WATCH_PROGRESS_FROM_START", response(3, 8).build());
     }
 }

@@ -73,7 +73,7 @@ class FaultyDiskTest {
         for (int i = 0; i < 100; i++) assertDoesNotThrow(this::open);
     }
 
-    /** The time matters, because a member may blame the disk for its end only shortly after a failure. */
+    /** The time matters, because a member's exit is attributed to its disk only shortly after a failure. */
     @Test
     void ioOrNoSpaceError_recordsFailureTime() {
         advanceTime(HOUR);
@@ -91,7 +91,7 @@ class FaultyDiskTest {
     void powerLoss_countsOnlyIfDataWasLost() {
         assertEquals(0, lossyPowerFailures(() -> {}, HOUR));
         int lossy = lossyPowerFailures(() -> write(0), HOUR);
-        assertTrue(lossy > 0 && lossy < TRIES, "took something: " + lossy);
+        assertTrue(lossy > 0 && lossy < TRIES, "lost data: " + lossy);
         assertEquals(lossy, disk.lossyPowerFailures());
     }
 
@@ -110,7 +110,7 @@ class FaultyDiskTest {
         void run() throws IOException;
     }
 
-    /** Counts the power losses that lose data, each at that time after {@code action} on an empty file. */
+    /** Counts the power losses that lose data, each {@code nanosLater} after {@code action} on an empty file. */
     private int lossyPowerFailures(DiskAction action, long nanosLater) {
         int lossy = 0;
         for (int i = 0; i < TRIES; i++) {

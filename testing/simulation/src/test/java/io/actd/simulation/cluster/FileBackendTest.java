@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the store engine of simulated members keeps synced batches, and distinguishes damage from a torn end. */
+/** Tests that the backend of simulated members keeps synced batches, and distinguishes corruption from a torn tail. */
 class FileBackendTest {
     private static final Path STORE = Path.of("/m1/member/snap/db");
     private static final int SEEDS = 300;
@@ -42,15 +42,15 @@ class FileBackendTest {
             for (int i = 1; i <= 3; i++) store.write(batch(i, 300 * i), true);
         }
         long bytes;
-        try (var file = disk.openReadOnly(STORE.resolve("rows"))) {
+        try (var file = disk.openReadOnly(STORE.resolve("records"))) {
             bytes = file.size();
         }
         for (long position = 0; position < bytes; position++) {
             for (int bit = 0; bit < Byte.SIZE; bit++) {
-                disk.flipBit(STORE.resolve("rows"), position, bit);
+                disk.flipBit(STORE.resolve("records"), position, bit);
                 var failure = assertThrows(UncheckedIOException.class, () -> FileBackend.open(STORE, disk));
-                assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot open " + STORE + "/rows: damaged"));
-                disk.flipBit(STORE.resolve("rows"), position, bit);
+                assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot open " + STORE + "/records: corrupt"));
+                disk.flipBit(STORE.resolve("records"), position, bit);
             }
         }
     }

@@ -96,7 +96,7 @@ class NemesisTest {
         assertEquals(Map.of(), counted(new Fault(AT, Kind.RING, 1, LONG, 0)), "of three all are neighbours");
     }
 
-    /** The fourth machine runs no member, so its links carry no messages. */
+    /** The fourth host runs no member, so its links carry no messages. */
     @Tag("soak")
     @Test
     void networkFault_countsOnlyIfItAffectedMessages() {
@@ -174,7 +174,7 @@ class NemesisTest {
         assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
 
-    /** A single member can not be replaced, so its files are restored. */
+    /** A single member cannot be replaced, so its files are restored. */
     @Tag("soak")
     @Test
     void flippedBitOfOnlyMember_isRepaired() {

@@ -9,13 +9,13 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests which machines still receive messages from which others. The fault hits machine 4. */
+/** Tests which hosts still receive messages from which others. The fault hits host 4. */
 class PartitionsTest {
     private static List<Long> hosts(int size) {
         return LongStream.rangeClosed(1, size).boxed().toList();
     }
 
-    /** The remaining links as text: "1:25 2:13…" means that machine 1 receives messages from 2 and 5. */
+    /** The remaining links as text: "1:25 2:13…" means that host 1 receives messages from 2 and 5. */
     private static String connectivity(Kind kind, int argument, int size) {
         var disconnected = Partitions.of(new Fault(0, kind, 3, 0, argument), 4, hosts(size), hosts(size));
         var text = new StringBuilder();
@@ -62,7 +62,7 @@ class PartitionsTest {
         assertEquals("1:24 2:13 3:24 4:13", connectivity(Kind.RING, 0, 4));
     }
 
-    /** Only machines with a member are neighbours. */
+    /** Only hosts with a member are neighbours. */
     @Test
     void ring_includesOnlyMembers() {
         var disconnected = Partitions.of(new Fault(0, Kind.RING, 3, 0, 1), 4, hosts(5), List.of(1L, 3L, 4L));

@@ -13,9 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MutantTest {
     private static final List<String> PATCH = """
-            Scenario: D1
-            What: One becomes two.
+            Reference: D1
+            Description: One becomes two.
             Members: 5
+            Environment: RAFT_CORE
+            Scenario: D16
 
             --- a/some/File.java
             +++ b/some/File.java
@@ -46,6 +48,8 @@ class MutantTest {
         assertEquals("D1", mutant.reference());
         assertEquals("One becomes two.", mutant.description());
         assertEquals(5, mutant.members());
+assertEquals(Mutant.Environment.RAFT_CORE, mutant.environment());
+assertEquals("D16", mutant.scenario());
         assertEquals(1, mutant.hunks().size());
     }
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that all mutants still fit the sources. {@code testing/soak} also simulates one of them, {@code testing/mutation-test} all. */
+/**
+ * Tests that all mutants still apply to the sources. {@code testing/soak} also simulates one of them,
+ * {@code testing/mutation-test} all.
+ */
 class MutationTesterTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 

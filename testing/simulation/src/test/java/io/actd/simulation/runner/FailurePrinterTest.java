@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FailurePrinterTest {
     private static final int MAX_RUNS = 12;
     private static final Pattern SHRUNK =
-            Pattern.compile("made smaller by (\\d+) runs: (.*) --faults (\\S+) --clients \\d+ --load-millis \\d+.*");
+            Pattern.compile("shrunk in (\\d+) runs: (.*) --faults (\\S+) --clients \\d+ --load-millis \\d+.*");
 
     private final List<String> lines = new ArrayList<>();
     private final FailurePrinter printer = new FailurePrinter(lines::add, MAX_RUNS);
@@ -51,6 +51,6 @@ class FailurePrinterTest {
     @Test
     void irreproducibleFailure_isNotShrunk() {
         printer.accept(new Failure(Plan.mixed(1, 1), "NOT_DETERMINISTIC"));
-        assertEquals("did not fail again, so it was not made smaller", lines.get(1));
+        assertEquals("did not fail again, so it was not shrunk", lines.get(1));
     }
 }

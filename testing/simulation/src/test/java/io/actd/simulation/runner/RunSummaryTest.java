@@ -34,9 +34,9 @@ class RunSummaryTest {
         summary.add(report(0, 7));
         summary.add(report(1000, 0, "LIVENESS not at all"));
         var text = summary.recoveryTimes();
-        assertTrue(text.contains("quiet after 100.0 s (median), 198.0 s (99 of 100), 200.0 s (longest)"), text);
-        assertTrue(text.contains("of 1 majorities"), text);
-        assertTrue(text.endsWith("7.0 s (longest)"), text);
+        assertTrue(text.contains("converged after 100.0 s (median), 198.0 s (p99), 200.0 s (max)"), text);
+        assertTrue(text.contains("; 1 majorities"), text);
+        assertTrue(text.endsWith("7.0 s (max)"), text);
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the scenarios, and tests that each reaches its situation and breaks no promise. */
+/** Runs the scenarios, and tests that each reaches its situation and violates no invariant. */
 class ScenariosTest {
     /** The number of seeds for each scenario; {@code testing/soak} uses two. */
     private static final int SEEDS = Integer.getInteger("simulation.each", 1);

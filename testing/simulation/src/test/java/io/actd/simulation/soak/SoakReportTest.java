@@ -48,7 +48,7 @@ class SoakReportTest {
         Files.createDirectories(project.resolve("docs/design"));
         Files.copy(Path.of("../../docs/design/test-results.md"), project.resolve("docs/design/test-results.md"));
         var before = page();
-        new SoakReport(project).add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 0L), "none");
+        new SoakReport(project).add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 1L), "none");
         assertEquals(before.lines().count(), page().lines().count());
     }
 }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The record of all calls and watches of one cluster.
+ * All calls and watches that clients recorded against one cluster.
  *
- * @param operations calls of all clients, in any order
+ * @param operations the calls of all clients, in any order
  * @param log every event since revision 2, from a watch of all keys
- * @param watches other watches
- * @param expirableLeases leases that may end by themselves
+ * @param watches the other watches
+ * @param expirableLeases the ids of the leases that may expire
  */
 public record History(List<Operation> operations, List<Event> log, List<Watch> watches, Set<Long> expirableLeases) {
     public History {
@@ -28,12 +28,12 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
     }
 
     /**
-     * An answer to a watch, with its time.
+     * A watch response with its arrival time.
      *
-     * @param nanos the time after the answer came, by the clock of all calls
+     * @param nanos taken after the response arrived, on the same clock as all calls
      */
     public record TimedResponse(long nanos, WatchResponse response) {
-        /** The revision that the member had applied at least; 0 if the answer does not show it. */
+        /** Returns a revision that the member must have applied; 0 if the response shows none. */
         long observedRevision() {
             int events = response.getEventsCount();
             long last = events == 0 ? 0 : response.getEvents(events - 1).getKv().getModRevision();
@@ -42,12 +42,12 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
     }
 
     /**
-     * One watch: its range, its start revision, and all answers to it, reconnects included.
+     * One watch: its range, its start revision, and all its responses across reconnects.
      *
-     * @param from the first revision whose events it must show
+     * @param from the first revision whose events it must deliver
      * @param puts false if puts are filtered out
      * @param deletes false if deletes are filtered out
-     * @param prevKv whether it requested the previous pairs
+     * @param prevKv whether it requested previous key-values
      */
     public record Watch(
             ByteString key,
@@ -66,13 +66,13 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
             this(key, rangeEnd, from, true, true, false, timedResponses);
         }
 
-        /** All answers, without their times. */
+        /** All responses, without their times. */
         public List<WatchResponse> responses() {
             return timedResponses.stream().map(TimedResponse::response).toList();
         }
     }
 
-    /** A broken promise, with its evidence. */
+    /** A violated rule, with its evidence. */
     public record Violation(Rule rule, String evidence) {
         private static final int MAX_EVIDENCE_CHARS = 1_500;
 
@@ -82,9 +82,9 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
         }
     }
 
-    /** The promises, one sentence each. */
+    /** The guarantees that the checkers verify. */
     public enum Rule {
-        /** Revisions in the log rise by one, and a revision names a key once unless it was put and deleted. */
+        /** Revisions in the log increase by one, and a revision contains a key once unless it was put and deleted. */
         LOG_ORDER,
         /** The revision of an acknowledged write is in the log. */
         NO_LOST_WRITE,
@@ -94,45 +94,45 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
         NO_ORPHAN_REVISION,
         /** A write is executed at most once, even if its outcome is unknown. */
         AT_MOST_ONCE,
-        /** A refused write is not executed. */
+        /** A rejected write is not executed. */
         NO_REJECTED_WRITE,
-        /** A revision has exactly the events its write makes there. */
+        /** A revision has exactly the events that its write produces in the model. */
         CORRECT_EVENTS,
-        /** An answer equals that of the model at its revision. */
+        /** A response equals that of the model at its revision. */
         CORRECT_RESPONSE,
-        /** No answer is older than a revision that was complete, or shown to a watch, before the call; a write is newer. */
+        /** No response is older than a revision that was complete, or shown to a watch, before the call; a write is newer. */
         NOT_STALE,
-        /** The revisions in a member's answers to one client never go back, not even those of serializable reads. */
+        /** The revisions in a member's responses to one client never decrease, not even for serializable reads. */
         MONOTONIC_SESSION,
-        /** No answer shows a write that was called only after the answer. */
+        /** No response shows a write that was called only after the response. */
         NOT_FROM_THE_FUTURE,
-        /** Calls and watches are refused as compacted only after a client has requested a compaction that far. */
+        /** Calls and watches are rejected as compacted only after a client has requested a compaction that far. */
         TRUE_COMPACTION,
-        /** A watch shows events in the order of the log. */
+        /** A watch delivers events in the order of the log. */
         WATCH_ORDERED,
-        /** A watch shows no event twice. */
+        /** A watch delivers no event twice. */
         WATCH_UNIQUE,
-        /** A watch shows all events of its range up to the last it shows. */
+        /** A watch delivers all events of its range up to the last one that it delivers. */
         WATCH_RELIABLE,
-        /** A watch begins, at first and after each break, with the first event from its start revision on. */
+        /** A watch starts, initially and after each reconnect, with the first event at or after its start revision. */
         WATCH_RESUMABLE,
-        /** All events of a revision come in one answer. */
+        /** All events of a revision come in one response. */
         WATCH_ATOMIC,
-        /** A watch shows only events that are in the log, in its range and not filtered out. */
+        /** A watch delivers only events that are in the log, in its range and not filtered out. */
         WATCH_TRUE_EVENTS,
-        /** A progress note comes after all events up to its revision. */
+        /** A progress notification comes after all events up to its revision. */
         WATCH_TRUE_PROGRESS,
-        /** A previous pair is correct, and is missing only if there was none or if it may be compacted already. */
+        /** A previous key-value is correct, and is missing only if there was none or if it may be compacted already. */
         WATCH_TRUE_PREVIOUS,
         /** A watch is cancelled as compacted only if it still needs a revision below the compacted one. */
         WATCH_GOES_ON,
-        /** A lease lives at least as long as granted after its grant or an answered keep-alive. */
+        /** A lease lives for at least its TTL after its grant or a successful keep-alive. */
         LEASE_NOT_EARLY,
-        /** A lease that ended or was revoked is never renewed. */
+        /** A lease that expired or was revoked is never renewed. */
         LEASE_STAYS_GONE,
-        /** No pair has a lease that has ended, and no pair can be attached to it. */
+        /** No key is attached to a lease that is gone, and none can be attached to it. */
         LEASE_LEAVES_NOTHING,
-        /** A lease that is no longer renewed ends in time. */
+        /** A lease that is no longer renewed expires in time. */
         LEASE_NOT_LATE
     }
 }

@@ -26,10 +26,10 @@ public final class KeyValueModel implements LinearizabilityChecker.Model<KeyValu
     /** @param version number of puts since the key was created */
     record Entry(ByteString value, long version, long lease) {}
 
-    /** All pairs; never changed. */
+    /** The entries of the store by key; never modified. */
     public record State(Map<ByteString, Entry> byKey) {}
 
-    /** Replaces the answer to a read of an old revision. */
+    /** Stands in for the response to a read of a past revision. */
     private static final List<Object> HISTORICAL_READ = List.of("past");
 
     private final State initial;
@@ -39,10 +39,10 @@ public final class KeyValueModel implements LinearizabilityChecker.Model<KeyValu
         this(List.of());
     }
 
-    /** A store that holds these pairs at first. */
-    public KeyValueModel(List<KeyValue> projectAll) {
+    /** A store that holds these key-values at first. */
+    public KeyValueModel(List<KeyValue> keyValues) {
         Map<ByteString, Entry> byKey = new TreeMap<>(KeyRange.ORDER);
-        projectAll.forEach(kv -> byKey.put(kv.getKey(), new Entry(kv.getValue(), kv.getVersion(), kv.getLease())));
+        keyValues.forEach(kv -> byKey.put(kv.getKey(), new Entry(kv.getValue(), kv.getVersion(), kv.getLease())));
         initial = new State(byKey);
     }
 
@@ -61,8 +61,8 @@ public final class KeyValueModel implements LinearizabilityChecker.Model<KeyValu
     }
 
     /**
-     * Whether this model can answer the request. It can not read old revisions, and can not compare revisions. A read of an old
-     * revision within a txn is allowed, because its answer is ignored.
+     * Returns whether this model can evaluate the request. It cannot read past revisions or compare revisions. A read
+     * of a past revision within a txn is allowed, because its response is ignored.
      */
     public static boolean supports(Message request) {
         return switch (request) {
@@ -81,7 +81,7 @@ public final class KeyValueModel implements LinearizabilityChecker.Model<KeyValu
     private static boolean supports(Compare compare) {
         return switch (compare.getTarget()) {
             case VERSION, VALUE -> true;
-            // Only the question whether the key exists, which needs no revisions.
+            // Only as an existence test, which needs no revisions.
             case CREATE -> compare.getCreateRevision() == 0;
             case MOD -> compare.getModRevision() == 0;
             default -> false;
@@ -105,17 +105,17 @@ public final class KeyValueModel implements LinearizabilityChecker.Model<KeyValu
         return succeeded ? txn.getSuccessList() : txn.getFailureList();
     }
 
-    private static List<Object> project(ByteString key, Entry project) {
-        return List.of(key, project.value(), project.version(), project.lease());
+    private static List<Object> project(ByteString key, Entry entry) {
+        return List.of(key, entry.value(), entry.version(), entry.lease());
     }
 
-    private static List<Object> projectAll(List<KeyValue> normalize) {
-        return normalize.stream()
+    private static List<Object> projectAll(List<KeyValue> keyValues) {
+        return keyValues.stream()
                 .<Object>map(kv -> project(kv.getKey(), new Entry(kv.getValue(), kv.getVersion(), kv.getLease())))
                 .toList();
     }
 
-    /** An answer without its revisions. */
+    /** Reduces a response to the parts that do not depend on revisions. */
     private static List<Object> normalize(Message request, Message response) {
         return switch (response) {
             case PutResponse put -> List.of(put.hasPrevKv() ? projectAll(List.of(put.getPrevKv())) : List.of());
@@ -224,7 +224,7 @@ public final class KeyValueModel implements LinearizabilityChecker.Model<KeyValu
             return all;
         }
 
-        /** Nested or not, in the store as it was before (spec TX-6). */
+        /** Evaluates a compare, nested or not, against the state before the txn (spec TX-6). */
         private boolean holds(Compare compare) {
             Entry entry = before.get(compare.getKey());
             if (compare.getTarget() == Compare.CompareTarget.VALUE && entry == null) return false;

@@ -17,7 +17,7 @@ public final class KvHash {
 
     private KvHash() {}
 
-    /** The hash of the model at its newest revision; {@code compacted} is −1 if it never was. */
+    /** Returns the hash of the model at its newest revision; {@code compacted} is −1 if it was never compacted. */
     public static int of(MvccModel model, long compacted) {
         Set<RevisionKey> keep = compacted == NEVER ? Set.of() : latestPuts(model);
         CRC32C crc = new CRC32C();

@@ -6,13 +6,17 @@ import java.util.Collection;
 import java.util.TreeMap;
 
 /**
- * The time of each leader's term, from the headers of acknowledged writes: so clients see changes of leader.
+ * The time span of each Raft term, derived from the headers of acknowledged writes, which is how clients observe leader
+ * changes.
  *
- * <p>The deadline of a lease follows from them. A leader must end an expired lease in time, and a new leader gives each lease its
- * full life again, plus an election timeout (spec L-5, L-6).
+ * <p>The deadline of a lease follows from these spans: a leader must revoke an expired lease in time, and a new leader
+ * restores each lease's full TTL, plus an election timeout (spec L-5, L-6).
  */
 public final class LeaderTerms {
-    /** @param firstSeenNanos end of the first call that was answered in this term */
+    /**
+     * @param firstSeenNanos the earliest return of a write in this term
+     * @param lastActiveNanos the latest call of a write in this term
+     */
     private record TermSpan(long firstSeenNanos, long lastActiveNanos) {
         TermSpan with(Operation write) {
             return new TermSpan(
@@ -20,7 +24,7 @@ public final class LeaderTerms {
         }
     }
 
-    /** From the first time at which a lease certainly existed, to the first time at which it was known to have ended. */
+    /** From the first time at which a lease certainly existed, to the first time at which it was known to be gone. */
     record Lifetime(long fromNanos, long toNanos) {}
 
     private final TreeMap<Long, TermSpan> spans = new TreeMap<>(); // by term
@@ -36,7 +40,10 @@ public final class LeaderTerms {
         }
     }
 
-    /** The number of leader changes during one of these lives: it existed under the old leader, and ended under a later one. */
+    /**
+     * Counts the leader changes within any of these lifetimes: the lease existed under the old leader, and was gone
+     * under a later one.
+     */
     int changesWithin(Collection<Lifetime> lifetimes) {
         int within = 0;
         long lastActive = Long.MIN_VALUE;
@@ -73,15 +80,16 @@ public final class LeaderTerms {
     }
 
     /**
-     * The time by which a lease must have ended if it is no longer renewed.
+     * Returns the time by which a lease must be gone if it is no longer renewed.
      *
-     * @param dueNanos the end of its last renewal
-     * @param extensionNanos life that a new leader gives it from its promotion on; a renewal right after that does not shorten it
-     * @param graceNanos time that a leader may take to end an expired lease
+     * @param dueNanos the expiry according to its last renewal
+     * @param extensionNanos the TTL that a new leader gives it at its promotion; a renewal right after that does not
+     *     shorten it
+     * @param graceNanos the time that a leader may take to revoke an expired lease
      */
     long deadline(long dueNanos, long extensionNanos, long graceNanos) {
         long due = dueNanos;
-        long lastActive = Long.MIN_VALUE; // of the leader before
+        long lastActive = Long.MIN_VALUE; // of the previous leader
         for (TermSpan span : spans.values()) {
             boolean revokedByPreviousLeader = lastActive >= due + graceNanos;
             if (!revokedByPreviousLeader) {

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Verifies that leases live at least as long as promised, that an ended lease is never renewed, and that no pair has an ended
- * lease (spec L-2, L-4, L-5; faults L1, L3). {@link LeaseExpiryChecker} verifies that leases do not live too long.
+ * Verifies that leases live for at least their TTL, that a lease which is gone is never renewed, and that no key is
+ * attached to such a lease (spec L-2, L-4, L-5; track record L1, L3). {@link LeaseExpiryChecker} verifies that leases
+ * do not live too long.
  */
 public final class LeaseChecker {
     private final double fastestClock;
@@ -22,9 +23,9 @@ public final class LeaseChecker {
     }
 
     /**
-     * The violations found.
+     * Returns the violations found.
      *
-     * @param fastestClock seconds that the fastest clock of a member counts in a true second
+     * @param fastestClock the rate of the fastest member clock; 1 is exact
      */
     public static List<Violation> check(History history, List<LeaseHistory> leases, double fastestClock) {
         LeaseChecker checker = new LeaseChecker(history, fastestClock);
@@ -42,7 +43,7 @@ public final class LeaseChecker {
                 report(Rule.LEASE_NOT_EARLY, "gone at " + gone + " after " + renewal + ": " + lease);
         }
         for (KeyValue orphan : revocations.orphanedKeys(lease))
-            report(Rule.LEASE_LEAVES_NOTHING, orphan + " is left by " + lease);
+            report(Rule.LEASE_LEAVES_NOTHING, orphan + " outlived " + lease);
     }
 
     private void report(Rule rule, String evidence) {

@@ -8,14 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Verifies that leases end in time, from the view of clients, which see only changes of leader. Without a majority no lease can
- * end, so it subtracts the longest time in which the cluster answered no write (spec L-5, L-6).
+ * Verifies that leases expire in time, from the view of clients, which observe only leader changes. No lease can expire
+ * without a quorum, so it subtracts the longest period in which no write succeeded (spec L-5, L-6).
  */
 public final class LeaseExpiryChecker {
     /**
-     * @param violations one for each lease that ended later than its deadline plus the longest silence
-     * @param maxDelayNanos largest delay of a lease, without that silence and the grace time
-     * @param leaderChanges number of leader changes during the life of a lease whose end was seen
+     * The result of the check.
+     *
+     * @param violations one for each lease that outlived its deadline plus the longest outage
+     * @param maxDelayNanos the largest delay of an expiry, not counting that outage and before any grace time
+     * @param leaderChanges the number of leader changes during the lifetime of a lease whose expiry was observed
      */
     public record Result(List<Violation> violations, long maxDelayNanos, int leaderChanges) {}
 
@@ -44,9 +46,11 @@ public final class LeaseExpiryChecker {
     }
 
     /**
-     * @param election time that a new leader adds to a lease's full life
-     * @param grace time that a leader may take to end an expired lease
-     * @param endNanos end of the observation
+     * Checks all leases of a history.
+     *
+     * @param election the time that a new leader adds to a lease's full TTL
+     * @param grace the time that a leader may take to revoke an expired lease
+     * @param endNanos the end of the observation
      */
     public static Result check(
             History history, List<LeaseHistory> leases, Duration election, Duration grace, long endNanos) {
@@ -58,7 +62,7 @@ public final class LeaseExpiryChecker {
     private void check(LeaseHistory lease) {
         long goneNanos = revocations.goneNanos(lease);
         if (goneNanos == LeaseHistory.NEVER && !revocations.hadKey(lease))
-            return; // without a key, its end is not visible
+            return; // without a key, its expiry is invisible
         if (goneNanos != LeaseHistory.NEVER) lifetimes.add(new LeaderTerms.Lifetime(lease.grantedNanos(), goneNanos));
         long end = Math.min(goneNanos, endNanos);
         long deadline = terms.deadline(lease.dueNanos(), lease.ttlNanos() + electionNanos, graceNanos);
@@ -70,7 +74,7 @@ public final class LeaseExpiryChecker {
     private void report(LeaseHistory lease, long end, long deadline, long outageNanos) {
         violations.add(new Violation(
                 Rule.LEASE_NOT_LATE,
-                "ended at %d, %d ms after its time, %d ms after it was owed, silence of %d ms: %s"
+                "gone at %d, %d ms after its TTL, %d ms after its deadline, outage of %d ms: %s"
                         .formatted(
                                 end,
                                 (end - lease.dueNanos()) / 1_000_000,

@@ -3,15 +3,15 @@ package io.actd.testkit.check;
 import java.util.List;
 
 /**
- * The record of one client's lease. The client attaches a key to the lease that no other client uses, so the key is deleted
- * exactly when the lease ends. Times are nanoseconds of the history's clock.
+ * The history of one client's lease. The client attaches a key that no other client uses, so the key is deleted exactly
+ * when the lease expires or is revoked. Times are nanoseconds of the history's clock.
  *
- * @param key name of that key
- * @param ttlNanos time to live as granted
- * @param renewals the grant and each keep-alive that was answered with a life of more than zero, in order
+ * @param key the name of that key
+ * @param ttlNanos the granted TTL
+ * @param renewals the grant and each keep-alive that returned a positive TTL, in order
  * @param revoked whether the client tried to revoke it
- * @param lastAttemptNanos when its last attempt to renew was answered or given up: no renewal took place later
- * @param notFoundNanos when an answer first said that the lease does not exist; {@link #NEVER} if none did
+ * @param lastAttemptNanos when its last keep-alive completed or was given up; no renewal took place later
+ * @param notFoundNanos when a response first reported that the lease does not exist; {@link #NEVER} if none did
  * @param deletedNanos when a watch first showed that the key was deleted; {@link #NEVER} if none did
  */
 public record LeaseHistory(
@@ -40,10 +40,10 @@ public record LeaseHistory(
     }
 
     /**
-     * A grant or keep-alive that was answered with a life of more than zero.
+     * A grant or keep-alive that returned a positive TTL.
      *
-     * @param callNanos the time before the request was sent
-     * @param returnNanos the time after the answer came
+     * @param callNanos taken before the request was sent
+     * @param returnNanos taken after the response arrived
      */
     public record Renewal(long callNanos, long returnNanos) {}
 }

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Finds the ends of leases in the log and in answers. */
+/** Determines from the log and from responses when leases were revoked or expired. */
 final class LeaseRevocations {
     private final Map<ByteString, Long> deleted = new HashMap<>(); // revision, by key
-    private final Map<ByteString, KeyValue> last = new HashMap<>(); // the pairs at the end
-    private final Map<Long, List<KeyValue>> attached = new HashMap<>(); // all pairs ever, by lease
-    private final Map<Long, Long> revokedNanos = new HashMap<>(); // when a revocation was answered, by lease
-    private final NavigableMap<Long, Long> firstSeen = new TreeMap<>(); // time of each revision or a later one
+    private final Map<ByteString, KeyValue> last = new HashMap<>(); // the final key-values
+    private final Map<Long, List<KeyValue>> attached = new HashMap<>(); // all key-values ever, by lease
+    private final Map<Long, Long> revokedNanos = new HashMap<>(); // when a revocation succeeded, by lease
+    private final NavigableMap<Long, Long> firstSeen = new TreeMap<>(); // when each revision, or a later one, was first seen
 
     LeaseRevocations(History history) {
         for (Event event : history.log()) add(event);
@@ -45,13 +45,13 @@ final class LeaseRevocations {
         }
     }
 
-    private void add(Operation operation, long deleteRevision) {
+    private void add(Operation operation, long revision) {
         if (operation.request() instanceof LeaseRevokeRequest revoke)
             revokedNanos.merge(revoke.getID(), operation.returnNanos(), Math::min);
-        firstSeen.merge(deleteRevision, operation.returnNanos(), Math::min);
+        firstSeen.merge(revision, operation.returnNanos(), Math::min);
     }
 
-    /** Whether the key of the story was ever put. */
+    /** Returns whether any key was ever attached to the lease. */
     boolean hadKey(LeaseHistory lease) {
         return attached.containsKey(lease.id());
     }
@@ -61,7 +61,9 @@ final class LeaseRevocations {
         return deleted.getOrDefault(ByteString.copyFromUtf8(lease.key()), Long.MAX_VALUE);
     }
 
-    /** The first time at which a client knew that the lease had ended; {@link LeaseHistory#NEVER} if none did. */
+    /**
+     * Returns the first time at which a client knew that the lease was gone; {@link LeaseHistory#NEVER} if none did.
+     */
     long goneNanos(LeaseHistory lease) {
         Map.Entry<Long, Long> seen = firstSeen.ceilingEntry(deleteRevision(lease));
         long observed = seen == null ? LeaseHistory.NEVER : seen.getValue();
@@ -69,12 +71,12 @@ final class LeaseRevocations {
         return Math.min(reported, Math.min(observed, lease.deletedNanos()));
     }
 
-    /** Pairs that were attached to the lease after its end, or that still exist although the lease has ended. */
+    /** Returns the key-values that were attached to the lease after it was gone, or that outlived it. */
     List<KeyValue> orphanedKeys(LeaseHistory lease) {
         boolean gone = goneNanos(lease) != LeaseHistory.NEVER;
-        long deleteRevision = deleteRevision(lease);
+        long revision = deleteRevision(lease);
         return attached.getOrDefault(lease.id(), List.of()).stream()
-                .filter(keyValue -> keyValue.getModRevision() > deleteRevision
+                .filter(keyValue -> keyValue.getModRevision() > revision
                         || (gone && keyValue.equals(last.get(keyValue.getKey()))))
                 .toList();
     }

@@ -13,22 +13,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for an order in which one copy of the data would have given the same answers (Wing and Gong; Lowe; Horn and
+ * Searches for a sequential order of calls in which a model gives the same responses (Wing and Gong; Lowe; Horn and
  * Kroening, "Faster linearizability checking via P-compositionality").
  *
- * <p>The search does not use revisions, so it also checks the {@link RevisionOrderChecker}. It is for short histories,
- * because its cost grows fast with concurrent calls of unknown outcome.
+ * <p>The search does not use revisions, so it also cross-checks the {@link RevisionOrderChecker}. It suits only short
+ * histories, because its cost grows quickly with concurrent calls of unknown outcome.
  *
- * <p>Calls and returns are in a list, ordered by time. The search takes a call that stands before the first return and
- * whose answer fits the state, and removes it from the list together with its return. If no call fits, the search puts the
- * last removed call back. It does not try the same state with the same removed calls twice.
+ * <p>Calls and returns form a list ordered by time. The search picks a call that precedes the first return and whose
+ * response matches the state, and lifts it from the list together with its return. If no call matches, it backtracks.
+ * It never visits the same configuration (state and set of lifted calls) twice.
  */
 public final class LinearizabilityChecker<S> {
-    /** The answers of one copy of the data. States are values: equal states behave alike. */
+    /** A sequential specification. States are values: equal states behave alike. */
     public interface Model<S> {
+        /** Returns the state before the first call. */
         S initial();
 
-        /** The state after this call, empty if its answer does not fit; a call without an answer always fits. */
+        /**
+         * Returns the state after this call; empty if its response does not match. A call without a response always
+         * matches.
+         */
         Optional<S> step(S state, Operation operation);
     }
 
@@ -36,7 +40,7 @@ public final class LinearizabilityChecker<S> {
     public enum Verdict {
         LINEARIZABLE,
         NOT_LINEARIZABLE,
-        /** The search gave up after too many cases. A test must treat this as a failure. */
+        /** The search exceeded its limit. A test must treat this as a failure. */
         UNKNOWN
     }
 
@@ -67,17 +71,21 @@ public final class LinearizabilityChecker<S> {
     private final Model<S> model;
     private final int maxConfigurations;
 
-    /** @param maxConfigurations the search gives up after this many cases */
+    /**
+     * Creates a checker.
+     *
+     * @param maxConfigurations the search gives up after visiting this many configurations
+     */
     public LinearizabilityChecker(Model<S> model, int maxConfigurations) {
         this.model = model;
         this.maxConfigurations = maxConfigurations;
     }
 
     /**
-     * Searches for an order. The caller must leave out reads that failed and calls that were refused.
+     * Searches for a linearization. The caller must leave out failed reads and rejected calls.
      *
-     * @param operations the calls, in the order in which the search tries them: a good guess saves time, a bad guess does
-     *     not change the verdict
+     * @param operations the calls, in the order in which the search tries them: a good guess saves time, a bad guess
+     *     does not change the verdict
      */
     public Verdict check(List<Operation> operations) {
         Node head = list(operations);
@@ -139,7 +147,7 @@ public final class LinearizabilityChecker<S> {
         return !(operation.outcome() instanceof Operation.Unknown);
     }
 
-    /** Calls and returns by time, after a head node. At the same moment calls come first, so that they overlap. */
+    /** Links calls and returns by time, after a head node. At equal times calls come first, so that they overlap. */
     private static Node list(List<Operation> operations) {
         Stream.Builder<TimelineEvent> events = Stream.builder();
         for (int i = 0; i < operations.size(); i++) {

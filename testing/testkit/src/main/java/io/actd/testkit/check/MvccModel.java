@@ -27,17 +27,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A simple model of the store by its specification. It keeps every change in order.
+ * A simple model of the MVCC store, written from the specification. It keeps every event in order.
  *
- * <p>It has only what the histories need: it does not sort or filter, leases live until they are revoked, and nothing is
- * compacted.
+ * <p>It supports only what the histories need: it does not sort or filter, leases live until they are revoked, and
+ * nothing is compacted.
  */
 public final class MvccModel {
     private final TreeMap<ByteString, List<Event>> history = new TreeMap<>(KeyRange.ORDER);
     private final List<List<Event>> byRevision = new ArrayList<>();
-    private final TreeMap<ByteString, KeyValue> live = new TreeMap<>(KeyRange.ORDER); // the newest pairs
+    private final TreeMap<ByteString, KeyValue> live = new TreeMap<>(KeyRange.ORDER); // the newest key-values
 
-    /** The answer to a request, with only the revision in its header, and the events that the request makes. */
+    /** The response to a request, with only the revision in its header, and the events that the request produces. */
     public record Applied(Message response, List<Event> events) {
         /** The result of a request that names a future revision. */
         static final Applied REJECTED = new Applied(Empty.getDefaultInstance(), List.of());
@@ -76,20 +76,20 @@ public final class MvccModel {
         }
     }
 
-    /** The lease of the key's newest pair; 0 if there is none. */
+    /** The lease of the key's newest key-value; 0 if there is none. */
     public long lease(ByteString key) {
         KeyValue keyValue = live.get(key);
         return keyValue == null ? 0 : keyValue.getLease();
     }
 
-    /** The result of the request now, without keeping its changes. */
+    /** Returns the result of the request in the current state, without keeping its changes. */
     public Applied evaluate(Message request) {
         Execution execution = new Execution();
         Message response = execution.run(request);
         return execution.readsFutureRevision ? Applied.REJECTED : new Applied(response, execution.events);
     }
 
-    /** The pairs of a range at a revision, ascending by key (spec RG-5). */
+    /** The key-values of a range at a revision, ascending by key (spec RG-5). */
     public List<KeyValue> keyValues(ByteString start, ByteString end, long atRevision) {
         List<KeyValue> keyValues = new ArrayList<>();
         if (atRevision >= revision()) {
@@ -251,7 +251,7 @@ public final class MvccModel {
             };
         }
 
-        /** Spec TX-13, TX-14, for single keys; in the store as it was before (spec TX-6). */
+        /** Spec TX-13, TX-14, for single keys; evaluated against the state before the txn (spec TX-6). */
         private boolean holds(Compare compare) {
             List<KeyValue> keyValues = keyValues(compare.getKey(), ByteString.EMPTY, begin);
             KeyValue keyValue = keyValues.isEmpty() ? KeyValue.getDefaultInstance() : keyValues.get(0);

@@ -20,33 +20,33 @@ import io.actd.protocol.api.TxnResponse;
  * @param server name of the member that was called; empty if there is only one
  * @param request a Range, Put, DeleteRange, Txn, LeaseRevoke or Compaction request
  * @param callNanos taken before the request was sent
- * @param returnNanos taken after the answer came; {@link Long#MAX_VALUE} if none came
+ * @param returnNanos taken after the response came; {@link Long#MAX_VALUE} if none came
  */
 public record Operation(int client, String server, Message request, long callNanos, long returnNanos, Outcome outcome) {
 
     /** The outcome of a call, as far as the client knows it. */
     public sealed interface Outcome {}
 
-    /** The server answered. */
+    /** The server executed the request and returned this response. */
     public record Success(Message response) implements Outcome {}
 
-    /** The server certainly did not execute it. */
+    /** The server certainly did not execute the request. */
     public record Failure(String reason) implements Outcome {}
 
-    /** The outcome is unknown: the request was executed once, will be executed later, or never is. */
+    /** The outcome is unknown: the request was executed once, will be executed later, or never will be. */
     public record Unknown() implements Outcome {}
 
-    /** An operation that was answered. */
+    /** Creates a successful operation. */
     public static Operation success(int client, Message request, long call, long end, Message response) {
         return new Operation(client, "", request, call, end, new Success(response));
     }
 
-    /** An operation without an answer. */
+    /** Creates an operation of unknown outcome. */
     public static Operation unknown(int client, Message request, long call) {
         return new Operation(client, "", request, call, Long.MAX_VALUE, new Unknown());
     }
 
-    /** A read that any member may answer from its own state (spec RG-2, TX-18). */
+    /** Returns whether this is a read that any member may serve from its local state (spec RG-2, TX-18). */
     public boolean isSerializable() {
         return switch (request) {
             case RangeRequest range -> range.getSerializable();
@@ -62,12 +62,12 @@ public record Operation(int client, String server, Message request, long callNan
         return op.hasRequestRange() && op.getRequestRange().getSerializable();
     }
 
-    /** The same operation with another answer. */
+    /** The same operation with another response. */
     public Operation withResponse(Message response) {
         return new Operation(client, server, request, callNanos, returnNanos, new Success(response));
     }
 
-    /** The store revision an answer carries. */
+    /** Returns the store revision in the header of a response. */
     public static long revision(Message response) {
         return switch (response) {
             case PutResponse put -> put.getHeader().getRevision();
@@ -82,7 +82,7 @@ public record Operation(int client, String server, Message request, long callNan
         };
     }
 
-    /** Whether the answer shows that the store was changed. The answer to a lease revocation never shows it. */
+    /** Whether the response shows that the store was changed. The response to a lease revocation never shows it. */
     static boolean modifiedStore(Message response) {
         return switch (response) {
             case PutResponse ignored -> true;

@@ -14,9 +14,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Verifies requests that were refused because of their revision (spec RG-4, TX-8, C-1). A revision refused as future must not
- * have been complete when the call began. For a revision refused as compacted, a client must have requested a compaction before
- * the answer.
+ * Verifies requests that were rejected because of their revision (spec RG-4, TX-8, C-1). A revision rejected as future
+ * must not have been complete when the call began. For a revision rejected as compacted, a client must have requested a
+ * compaction before the response.
  */
 final class RevisionErrorChecker {
     private final RevisionTimeline completed;
@@ -42,21 +42,21 @@ final class RevisionErrorChecker {
         else if (reason.equals(EtcdError.COMPACTED.text())) checkCompacted(operation);
     }
 
-    /** Checks a refusal as future; not for serializable reads, because a member's own state may be old. */
+    /** Skips serializable reads, because a member's local state may be stale. */
     private void checkFutureRevision(Operation operation) {
         if (operation.isSerializable()) return;
         long newest = revisions(operation.request()).max().orElse(0);
         long complete = Math.max(1, completed.before(operation.callNanos())); // the empty store is at 1
-        if (newest <= complete) report(Rule.NOT_STALE, "called the future behind " + complete + ": " + operation);
+        if (newest <= complete) report(Rule.NOT_STALE, "rejected as future although complete up to " + complete + ": " + operation);
     }
 
-    /** Checks a refusal as compacted. A range is refused below the compacted revision, a compaction also at this revision. */
+    /** A range is rejected below the compacted revision, a compaction also at that revision. */
     private void checkCompacted(Operation operation) {
         long requested = compactions.before(operation.returnNanos());
         long readable = operation.request() instanceof CompactionRequest ? requested + 1 : requested;
         long oldest = revisions(operation.request()).min().orElse(Long.MAX_VALUE);
         if (oldest >= readable)
-            report(Rule.TRUE_COMPACTION, "asked for was no compaction beyond " + requested + ": " + operation);
+            report(Rule.TRUE_COMPACTION, "no compaction was requested beyond " + requested + ": " + operation);
     }
 
     /** The revisions that a request names, in both branches of a txn. */

@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * Verifies a history by the order of its revisions, instead of searching for an order.
  *
  * <p>The log gives the order of all writes, also of those with unknown outcome, because each put has a unique value. The writes
- * are replayed on a {@link MvccModel}; each event, each answer and the real time of each call must fit. This takes O(n log n) plus
+ * are replayed on a {@link MvccModel}; each event, each response and the real time of each call must fit. This takes O(n log n) plus
  * the time of the model's reads.
  */
 public final class RevisionOrderChecker {
@@ -47,7 +47,10 @@ public final class RevisionOrderChecker {
         this.completed = RevisionTimeline.completed(history);
     }
 
-    /** The violations found, none if the history is linearizable with exactly-once writes; stops at three. */
+    /**
+     * Returns the violations found; none if the history is linearizable with exactly-once writes. Stops replaying after
+     * three.
+     */
     public static List<Violation> check(History history) {
         return new RevisionOrderChecker(history).run();
     }
@@ -72,7 +75,7 @@ public final class RevisionOrderChecker {
         });
         othersAt.values()
                 .forEach(reads -> reads.forEach(read ->
-                        report(Rule.NOT_FROM_THE_FUTURE, "log ends at " + model.revision() + ", answered: " + read)));
+                        report(Rule.NOT_FROM_THE_FUTURE, "log ends at " + model.revision() + ", returned: " + read)));
         checkSessions();
         RevisionTimeline compactions = RevisionTimeline.requestedCompactions(history);
         violations.addAll(RevisionErrorChecker.check(history, completed, compactions));
@@ -161,9 +164,8 @@ public final class RevisionOrderChecker {
         if (acknowledged != null) {
             return Optional.of(acknowledged);
         }
-        // One of the revocations answered with this revision may have made it, if the revision was not complete at its
-        // call.
-        // Of several it takes the one called first, which fits most easily. The others found nothing left to delete.
+        // One of the revocations that returned this revision may have made it, if the revision was not complete at its
+        // call. Of several, the earliest call is the easiest to fit. The others found nothing left to delete.
         Optional<Operation> revoked = othersAt.getOrDefault(revision, List.of()).stream()
                 .filter(other -> other.request() instanceof LeaseRevokeRequest)
                 .filter(other -> completed.before(other.callNanos()) < revision && produces(other, events))
@@ -194,7 +196,7 @@ public final class RevisionOrderChecker {
         return Optional.of(Operation.unknown(-1, revoke, Long.MIN_VALUE));
     }
 
-    /** Checks the revisions in the answers of each member to each client, in the order of the calls. */
+    /** Checks the revisions in the responses of each member to each client, in the order of the calls. */
     private void checkSessions() {
         Map<Session, Long> seen = new HashMap<>();
         history.operations().stream()
@@ -226,7 +228,7 @@ public final class RevisionOrderChecker {
         for (Operation read : reads) {
             MvccModel.Applied applied = model.evaluate(read.request());
             if (!applied.events().isEmpty()) {
-                report(Rule.NO_LOST_WRITE, "answered without a change at " + revision + ": " + read);
+                report(Rule.NO_LOST_WRITE, "returned without a change at " + revision + ": " + read);
             } else {
                 checkResponse(read, applied.response());
             }

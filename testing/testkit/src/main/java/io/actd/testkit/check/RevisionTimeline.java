@@ -28,7 +28,7 @@ final class RevisionTimeline {
         }
     }
 
-    /** The complete revisions: those that an answer or a watch has shown. */
+    /** The complete revisions: those that a response or a watch has shown. */
     static RevisionTimeline completed(History history) {
         List<Reached> reached = new ArrayList<>();
         for (Operation operation : history.operations()) {
@@ -43,7 +43,7 @@ final class RevisionTimeline {
         return new RevisionTimeline(reached);
     }
 
-    /** The revisions of requested compactions, without refused requests. */
+    /** The revisions of requested compactions, without rejected requests. */
     static RevisionTimeline requestedCompactions(History history) {
         List<Reached> reached = new ArrayList<>();
         for (Operation operation : history.operations()) {

@@ -1,13 +1,13 @@
 package io.actd.testkit.check;
 
-/** Finds times without any completed operation. */
+/** Finds outages: periods in which no operation completed. */
 public final class UnavailabilityDetector {
     private UnavailabilityDetector() {}
 
     /**
-     * The longest such time between two bounds.
+     * Returns the length of the longest outage between two times, in nanoseconds.
      *
-     * @param doneNanos the times of all completed operations, ascending
+     * @param doneNanos the completion times of all operations, ascending
      */
     public static long longest(long[] doneNanos, long fromNanos, long toNanos) {
         long longest = 0;

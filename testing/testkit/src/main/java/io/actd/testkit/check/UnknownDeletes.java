@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Deletes of unknown outcome. A delete has no unique value, so several of them may have made the same revision. This finds a
- * matching of deletes and revisions, and changes an earlier choice if a later revision needs it.
+ * Deletes of unknown outcome. A delete has no unique value, so several of them could have made the same revision. This
+ * class maintains a bipartite matching of deletes and revisions, and revises an earlier choice if a later revision
+ * needs it.
  */
 final class UnknownDeletes {
     private final Set<Operation> all = new LinkedHashSet<>();
@@ -24,17 +25,17 @@ final class UnknownDeletes {
         all.add(delete);
     }
 
-    /** True if the operation is one of these deletes, or the end of a lease that was considered with them. */
+    /** Returns whether the operation is one of these deletes, or a lease expiry that was matched with them. */
     boolean has(Operation operation) {
         return all.contains(operation) || matched.containsKey(operation);
     }
 
     /**
-     * Finds an operation that may have made this revision. Of several it returns the one called first, which fits most easily.
-     * Empty if all candidates are needed for other revisions.
+     * Finds an operation that may have made this revision. Of several, returns the earliest call, which is the easiest
+     * to fit. Empty if all candidates are needed for other revisions.
      *
-     * @param produces whether an operation, executed now, makes exactly the events of the revision
-     * @param expiry the end of the lease whose keys were deleted, if it may have expired
+     * @param produces whether an operation, executed now, produces exactly the events of the revision
+     * @param expiry the expiry of the lease whose keys were deleted, if it may have expired
      */
     Optional<Operation> findWriter(long revision, Predicate<Operation> produces, Optional<Operation> expiry) {
         var candidates =

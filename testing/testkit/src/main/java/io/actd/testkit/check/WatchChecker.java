@@ -14,21 +14,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies one watch against the log (spec W-12 to W-15, W-20, W-25, W-30). The watch may end anywhere in the log. The check
- * stops at the first answer that breaks a promise, because later violations would only follow from it.
+ * Verifies one watch against the log (spec W-12 to W-15, W-20, W-25, W-30). The watch may stop anywhere in the log. The
+ * check stops at the first response that violates a rule, because later violations would only follow from it.
  */
 final class WatchChecker {
     /**
      * An event the watch must show.
      *
-     * @param before the pair it replaced, null if there was none
+     * @param before the key-value it replaced, null if there was none
      */
     private record Expected(Event event, @Nullable KeyValue before) {}
 
     private final History.Watch watch;
     private final List<Expected> expected = new ArrayList<>();
     private final List<Violation> violations = new ArrayList<>();
-    private int checkedResponses; // number of checked answers
+    private int checkedResponses; // number of checked responses
     private int seen; // number of events shown so far
     private long next; // first revision of which events may be missing
     private boolean atStart = true; // no event since the last creation of the watch
@@ -37,25 +37,25 @@ final class WatchChecker {
         this.watch = watch;
         this.next = watch.from();
         Map<ByteString, KeyValue> live = new HashMap<>();
-        for (Event checkEvent : log) {
-            KeyValue keyValue = checkEvent.getKv();
+        for (Event event : log) {
+            KeyValue keyValue = event.getKv();
             if (!KeyRange.contains(watch.key(), watch.rangeEnd(), keyValue.getKey())) {
                 continue;
             }
-            boolean put = checkEvent.getType() == Event.EventType.PUT;
+            boolean put = event.getType() == Event.EventType.PUT;
             KeyValue before = put ? live.put(keyValue.getKey(), keyValue) : live.remove(keyValue.getKey());
             boolean matches = keyValue.getModRevision() >= watch.from() && (put ? watch.puts() : watch.deletes());
             if (matches) {
-                expected.add(new Expected(checkEvent, before));
+                expected.add(new Expected(event, before));
             }
         }
     }
 
     static List<Violation> check(List<Event> log, RevisionTimeline compactions, History.Watch watch) {
         WatchChecker checker = new WatchChecker(log, watch);
-        for (History.TimedResponse checkResponse : watch.timedResponses()) {
+        for (History.TimedResponse timed : watch.timedResponses()) {
             checker.checkedResponses++;
-            checker.checkResponse(checkResponse.response(), compactions.before(checkResponse.nanos()));
+            checker.checkResponse(timed.response(), compactions.before(timed.nanos()));
             if (!checker.violations.isEmpty()) {
                 break;
             }
@@ -63,41 +63,41 @@ final class WatchChecker {
         return checker.violations;
     }
 
-    /** @param compacted the highest revision for which a compaction had been requested when the answer came */
-    private void checkResponse(WatchResponse checkResponse, long compacted) {
-        if (checkResponse.getCreated()) {
+    /** @param compacted the highest revision for which a compaction had been requested when the response came */
+    private void checkResponse(WatchResponse response, long compacted) {
+        if (response.getCreated()) {
             atStart = true;
         }
-        for (Event checkEvent : checkResponse.getEventsList()) {
-            if (!checkEvent(checkEvent, compacted)) {
+        for (Event event : response.getEventsList()) {
+            if (!checkEvent(event, compacted)) {
                 return;
             }
         }
-        if (checkResponse.getEventsCount() > 0) {
-            checkAtomic(checkResponse);
-        } else if (checkResponse.getCompactRevision() > 0) {
-            checkCompactCancellation(checkResponse.getCompactRevision(), compacted);
-        } else if (!checkResponse.getCreated() && !checkResponse.getCanceled()) {
-            checkProgress(checkResponse.getHeader().getRevision());
+        if (response.getEventsCount() > 0) {
+            checkAtomic(response);
+        } else if (response.getCompactRevision() > 0) {
+            checkCompactCancellation(response.getCompactRevision(), compacted);
+        } else if (!response.getCreated() && !response.getCanceled()) {
+            checkProgress(response.getHeader().getRevision());
         }
     }
 
     /** Checks an event; false if it is not the next expected event. */
-    private boolean checkEvent(Event checkEvent, long compacted) {
-        if (seen < expected.size() && expected.get(seen).event().equals(withoutPrevKv(checkEvent))) {
-            checkPrevKv(checkEvent, expected.get(seen).before(), compacted);
+    private boolean checkEvent(Event event, long compacted) {
+        if (seen < expected.size() && expected.get(seen).event().equals(withoutPrevKv(event))) {
+            checkPrevKv(event, expected.get(seen).before(), compacted);
             seen++;
             atStart = false;
             return true;
         }
         String next = seen < expected.size() ? expected.get(seen).toString() : "nothing";
-        report(classify(checkEvent), "event " + seen + " is " + checkEvent + " but the log has " + next);
+        report(classify(event), "event " + seen + " is " + event + " but the log has " + next);
         return false;
     }
 
-    private Rule classify(Event checkEvent) {
+    private Rule classify(Event event) {
         int at = IntStream.range(0, expected.size())
-                .filter(i -> expected.get(i).event().equals(withoutPrevKv(checkEvent)))
+                .filter(i -> expected.get(i).event().equals(withoutPrevKv(event)))
                 .findFirst()
                 .orElse(-1);
         if (at == -1) {
@@ -112,19 +112,19 @@ final class WatchChecker {
         return atStart ? Rule.WATCH_RESUMABLE : Rule.WATCH_RELIABLE;
     }
 
-    /** Whether a skipped event comes later, in this answer or another. */
+    /** Whether a skipped event comes later, in this response or another. */
     private boolean comesLater(Event skipped) {
         return watch
                 .timedResponses()
                 .subList(checkedResponses - 1, watch.timedResponses().size())
                 .stream()
-                .flatMap(checkResponse -> checkResponse.response().getEventsList().stream())
-                .anyMatch(checkEvent -> withoutPrevKv(checkEvent).equals(skipped));
+                .flatMap(timed -> timed.response().getEventsList().stream())
+                .anyMatch(event -> withoutPrevKv(event).equals(skipped));
     }
 
-    private void checkAtomic(WatchResponse checkResponse) {
-        long last = checkResponse
-                .getEvents(checkResponse.getEventsCount() - 1)
+    private void checkAtomic(WatchResponse response) {
+        long last = response
+                .getEvents(response.getEventsCount() - 1)
                 .getKv()
                 .getModRevision();
         next = last + 1;
@@ -143,29 +143,32 @@ final class WatchChecker {
         }
     }
 
-    /** Spec W-25: the watch ends, and its client continues at the compacted revision, so it loses the events between. */
+    /**
+     * Spec W-25: the watch is cancelled, and its client resumes at the compacted revision, losing the events in
+     * between.
+     */
     private void checkCompactCancellation(long reported, long compacted) {
         if (reported > compacted)
             report(
                     Rule.TRUE_COMPACTION,
-                    "told of a compaction to " + reported + ", asked for were some to " + compacted);
+                    "reports a compaction to " + reported + ", but the highest requested is " + compacted);
         if (next >= reported)
             report(Rule.WATCH_GOES_ON, "needs " + next + ", cancelled for a compaction to " + reported);
     }
 
-    private void checkPrevKv(Event checkEvent, @Nullable KeyValue before, long compacted) {
+    private void checkPrevKv(Event event, @Nullable KeyValue before, long compacted) {
         boolean requested = watch.prevKv();
-        if (checkEvent.hasPrevKv() && (!requested || !checkEvent.getPrevKv().equals(before))) {
-            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ": " + checkEvent);
+        if (event.hasPrevKv() && (!requested || !event.getPrevKv().equals(before))) {
+            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ": " + event);
         }
-        boolean mayBeCompacted = checkEvent.getKv().getModRevision() <= compacted; // spec C-4
-        if (!checkEvent.hasPrevKv() && requested && before != null && !mayBeCompacted) {
-            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ", but it says nothing: " + checkEvent);
+        boolean mayBeCompacted = event.getKv().getModRevision() <= compacted; // spec C-4
+        if (!event.hasPrevKv() && requested && before != null && !mayBeCompacted) {
+            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ", but prev_kv is missing: " + event);
         }
     }
 
-    private static Event withoutPrevKv(Event checkEvent) {
-        return checkEvent.toBuilder().clearPrevKv().build();
+    private static Event withoutPrevKv(Event event) {
+        return event.toBuilder().clearPrevKv().build();
     }
 
     private void report(Rule rule, String evidence) {

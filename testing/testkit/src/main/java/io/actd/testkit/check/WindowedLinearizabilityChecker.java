@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Cuts a long history into windows and searches each with {@link LinearizabilityChecker} on {@link KeyValueModel}. This is a second check
- * that shares neither the order of revisions nor the model of answers with {@link RevisionOrderChecker}.
+ * Splits a long history into windows and checks each with {@link LinearizabilityChecker} on {@link KeyValueModel}. This
+ * is an independent second check: it shares neither the revision order nor the response model with
+ * {@link RevisionOrderChecker}.
  *
- * <p>{@link #check} cuts where no call is under way. {@link #sample} is for histories in which some call is always under
- * way: it cuts after a revision, so that calls answered with a later revision are in a later window. Within a window
- * revisions only decide which call the search tries first.
+ * <p>{@link #check} splits where no call is in flight. {@link #sample} is for histories in which some call is always in
+ * flight: it splits after a revision, so that calls which returned a later revision are in a later window. Within a
+ * window, revisions only decide which call the search tries first.
  *
- * <p>A window begins with the pairs as of the newest revision answered before it. A later revision in the log counts as a
- * write that may happen at any time or not at all, unless an answered call that the model knows made it. The log must have
- * no gaps; {@link RevisionOrderChecker} checks that.
+ * <p>A window starts with the key-values as of the newest revision returned before it. A later revision in the log
+ * counts as a write that may happen at any time or not at all, unless a successful call that the model supports made
+ * it. The log must have no gaps; {@link RevisionOrderChecker} checks that.
  */
 public final class WindowedLinearizabilityChecker {
     private static final int MAX_CONFIGURATIONS = 200_000;
@@ -47,7 +48,7 @@ public final class WindowedLinearizabilityChecker {
         }
     }
 
-    /** A call and its place in the order of revisions, which the search uses as its first guess. */
+    /** A call and its position in revision order, which the search uses as its first guess. */
     private record OrderedCall(long revision, boolean changes, Operation operation) {
         static final Comparator<OrderedCall> GUESS = Comparator.comparingLong(OrderedCall::revision)
                 .thenComparing(OrderedCall::changes, Comparator.reverseOrder());
@@ -70,7 +71,11 @@ public final class WindowedLinearizabilityChecker {
         if (!revision.isEmpty()) model.append(revision);
     }
 
-    /** @param minOperations least number of calls in a window; the last window may have fewer */
+    /**
+     * Checks all windows of a history.
+     *
+     * @param minOperations the minimum number of calls in a window; the last window may have fewer
+     */
     public static Result check(History history, int minOperations) {
         WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, minOperations);
         search.run();
@@ -78,9 +83,9 @@ public final class WindowedLinearizabilityChecker {
     }
 
     /**
-     * Searches windows that end after a revision, at even distances all over the history.
+     * Checks a sample of windows, evenly spread over the history.
      *
-     * @param windows greatest number of windows to search
+     * @param windows the maximum number of windows to check
      */
     public static Result sample(History history, int minOperations, int windows) {
         WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, minOperations);
@@ -102,7 +107,7 @@ public final class WindowedLinearizabilityChecker {
         long latestCall = Long.MIN_VALUE;
         for (List<Operation> window : all) {
             for (Operation operation : window) {
-                if (operation.returnNanos() < latestCall) failures.add("answered before what it follows: " + operation);
+                if (operation.returnNanos() < latestCall) failures.add("returned before a call of an earlier window began: " + operation);
             }
             for (Operation operation : window) latestCall = Math.max(latestCall, operation.callNanos());
         }
@@ -144,7 +149,7 @@ public final class WindowedLinearizabilityChecker {
         if (!window.isEmpty()) search(window, begin);
     }
 
-    /** Returns the newest revision answered up to the end of the window. */
+    /** Checks one window, and returns the newest revision returned up to its end. */
     private long search(List<Operation> window, long begin) {
         long end = window.stream()
                 .mapToLong(WindowedLinearizabilityChecker::revision)
@@ -172,7 +177,7 @@ public final class WindowedLinearizabilityChecker {
         var start = new KeyValueModel(model.keyValues(KeyRange.ZERO, KeyRange.ZERO, begin));
         var verdict = new LinearizabilityChecker<>(start, MAX_CONFIGURATIONS).check(known);
         if (verdict != LinearizabilityChecker.Verdict.LINEARIZABLE)
-            failures.add(verdict + " behind revision " + begin + ": " + known);
+            failures.add(verdict + " after revision " + begin + ": " + known);
         return end;
     }
 

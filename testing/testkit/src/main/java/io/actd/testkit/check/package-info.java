@@ -1,4 +1,4 @@
-/** Records the answers clients got and checks them against the order that the revisions claim. */
+/** Checks the responses that clients recorded: linearizability, revision order, watch guarantees and lease expiry. */
 @NullMarked
 package io.actd.testkit.check;
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
-/** Changed copies of histories, and questions about a history. */
+/** Creates modified copies of histories, and queries them. */
 final class Histories {
     private Histories() {}
 
@@ -26,12 +26,12 @@ final class Histories {
         return new History(operations, history.log(), history.watches());
     }
 
-    /** The copy has no watches, because their answers would reveal that the log was changed. */
+    /** The copy has no watches, because their responses would reveal that the log was changed. */
     static History withLog(History history, List<Event> log) {
         return new History(history.operations(), log, List.of());
     }
 
-    /** The copy has only this watch, and its answers came after all calls had ended. */
+    /** The copy has only this watch, and its responses came after all calls had ended. */
     static History withWatch(History history, int index, List<WatchResponse> responses) {
         List<History.TimedResponse> late = responses.stream()
                 .map(response -> new History.TimedResponse(Long.MAX_VALUE - 1, response))
@@ -117,7 +117,7 @@ final class Histories {
                 : revision(history.log().get(history.log().size() - 1));
     }
 
-    /** The newest revision answered before that time, found by a simple scan. */
+    /** Returns the newest revision that was returned before that time, found by a linear scan. */
     static long completeAt(History history, long nanos) {
         return history.operations().stream()
                 .filter(operation -> isSuccess(operation) && operation.returnNanos() < nanos)
@@ -126,7 +126,7 @@ final class Histories {
                 .orElse(0);
     }
 
-    /** The index of a random element that has the property; empty if no element has it. */
+    /** Returns the index of a random matching element; empty if there is none. */
     static <T> Optional<Integer> randomIndex(List<T> list, SplittableRandom random, Predicate<T> predicate) {
         List<Integer> indices = new ArrayList<>();
         for (int i = 0; i < list.size(); i++) {

@@ -23,7 +23,7 @@ import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Short names for the requests, answers and events of histories that tests write by hand. */
+/** Short names for the requests, responses and events of histories that tests write by hand. */
 final class HistoryFixtures {
     private HistoryFixtures() {}
 
@@ -118,7 +118,7 @@ final class HistoryFixtures {
         return WatchResponse.newBuilder().setHeader(header(revision)).build();
     }
 
-    /** The answers of a watch: the first came at 1 ns, each further answer 1 ns later. */
+    /** The responses of a watch: the first came at 1 ns, each further response 1 ns later. */
     static List<History.TimedResponse> timed(WatchResponse... responses) {
         List<History.TimedResponse> timed = new ArrayList<>();
         for (WatchResponse response : responses) timed.add(new History.TimedResponse(timed.size() + 1, response));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Two independently written models must give the same answers. */
+/** Two independently written models must give the same responses. */
 class KeyValueModelTest {
     private static final int SEEDS = 200;
 
@@ -71,7 +71,7 @@ class KeyValueModelTest {
                 KeyValueModel.supports(create.toBuilder().setCompare(0, newer).build()));
     }
 
-    /** The model accepts any answer to the read of the past, but checks the rest of the txn's answer. */
+    /** The model accepts any response to the read of the past, but checks the rest of the txn's response. */
     @Test
     void txnWithHistoricalRead_isCheckedExceptForThatRead() {
         TxnRequest txn = HistoryFixtures.create("new", "v").toBuilder()

@@ -70,7 +70,7 @@ class LeaseCheckerTest {
         assertEquals(List.of(Rule.LEASE_NOT_EARLY), violatedRules(1.25, lease, List.of(PUT, DELETE), readAt(3, 80)));
     }
 
-    /** Fault L2: the time a renewal promises counts from the moment the client sent the request. */
+    /** Fault L2: the TTL of a renewal counts from the moment the client sent the request. */
     @Test
     void expiryBeforeRenewedTtl_isReported() {
         List<Renewal> renewed = List.of(new Renewal(10, 12), new Renewal(60, 62));

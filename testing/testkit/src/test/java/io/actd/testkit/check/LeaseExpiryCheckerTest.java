@@ -32,7 +32,10 @@ class LeaseExpiryCheckerTest {
         return Operation.success(1, PutRequest.getDefaultInstance(), nanos, nanos + 1, response);
     }
 
-    /** Writes until {@link #END}, with a silent time in between. From endOfLease on they show that the lease has ended. */
+    /**
+     * Returns writes until {@link #END}, with an outage in between. From {@code expiryNanos} on, they show that the
+     * lease is gone.
+     */
     private static List<Operation> writes(long expiryNanos, long outageFrom, long outageTo) {
         List<Operation> writes = new ArrayList<>();
         for (long at = 0; at < END; at += 10)
@@ -62,7 +65,7 @@ class LeaseExpiryCheckerTest {
         assertEquals(1, late(List.of(PUT), NEVER, NEVER, writes(END, 0, 0)));
     }
 
-    /** The client may read the answers of its watch late. */
+    /** The client may read the responses of its watch late. */
     @Test
     void expirySeenByWatchOrResponse_earlierOneCounts() {
         assertEquals(0, late(deleted(), NEVER, DUE + 90, writes(DUE + 10, 0, 0)));
@@ -75,7 +78,7 @@ class LeaseExpiryCheckerTest {
         assertEquals(1, late(List.of(PUT), DUE + 60, NEVER, writes(END, 0, 0)));
     }
 
-    /** Without a majority no lease can end. */
+    /** No lease can expire without a quorum. */
     @Test
     void outageAroundDeadline_extendsIt() {
         assertEquals(0, late(deleted(), NEVER, NEVER, writes(DUE + 60, DUE, DUE + 60)));
@@ -87,7 +90,7 @@ class LeaseExpiryCheckerTest {
         assertEquals(0, late(List.of(), NEVER, NEVER, writes(END, 0, 0)));
     }
 
-    /** A member may answer a serializable read from an older state, and with an older term. */
+    /** A member may serve a serializable read from an older state, and with an older term. */
     @Test
     void staleSerializableRead_isIgnored() {
         var old = RangeRequest.newBuilder().setSerializable(true).build();

@@ -147,7 +147,7 @@ class LinearizabilityCheckerTest {
                 Verdict.LINEARIZABLE, check(success(put("k", "a"), 0, 5, putAt(0)), success(get("k"), 5, 6, NOTHING)));
     }
 
-    /** Writes of unknown outcome cost little if they come last in the list and no answer depends on them. */
+    /** Writes of unknown outcome cost little if they come last in the list and no response depends on them. */
     @Test
     void manyUnknownWritesListedLast_keepSearchSmall() {
         List<Operation> operations = new ArrayList<>();
@@ -160,7 +160,7 @@ class LinearizabilityCheckerTest {
         assertEquals(Verdict.LINEARIZABLE, new LinearizabilityChecker<>(new KeyValueModel(), 100).check(operations));
     }
 
-    /** Thirty concurrent calls that fit only in the given order: the search needs one case for each. */
+    /** Thirty concurrent calls that fit only in the given order: the search needs one configuration for each. */
     @Test
     void orderGiven_isTriedFirst() {
         List<Operation> operations = new ArrayList<>();
@@ -173,7 +173,7 @@ class LinearizabilityCheckerTest {
         assertEquals(Verdict.UNKNOWN, new LinearizabilityChecker<>(new KeyValueModel(), 60).check(operations));
     }
 
-    /** No order of the many unknown calls explains the answer: the search gives up and must say so. */
+    /** No order of the many unknown calls explains the response: the search gives up and must say so. */
     @Test
     void searchLimitExceeded_verdictIsUnknown() {
         List<Operation> operations = new ArrayList<>();

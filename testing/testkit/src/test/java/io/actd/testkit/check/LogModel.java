@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The whole store with its revisions, as a model for {@link LinearizabilityChecker}. With it the search checks exactly the same as the
- * {@link RevisionOrderChecker}, but without the order that the revisions claim. The log counts as the answer to one more
+ * {@link RevisionOrderChecker}, but without the order that the revisions claim. The log counts as the response to one more
  * call, made after all others.
  */
 final class LogModel implements LinearizabilityChecker.Model<LogModel.State> {

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the checkers: each accepts every correct history and rejects every history with a false answer. That a mutated
+ * Tests the checkers: each accepts every correct history and rejects every history with a false response. That a mutated
  * history really is wrong is proven without the checker: by a search that finds no order, or by a simple scan for the
- * broken promise.
+ * violated invariant.
  */
 class MutantsTest {
     private static final int WINDOWS = Integer.getInteger("actd.windows", 1_000);
@@ -69,16 +69,16 @@ class MutantsTest {
                     .failures()
                     .isEmpty();
             assertTrue(verdict == Verdict.NOT_LINEARIZABLE || !searchFails, mutation + " of seed " + seed);
-            boolean recordCaught = !RevisionOrderChecker.check(mutant.get()).isEmpty();
+            boolean caught = !RevisionOrderChecker.check(mutant.get()).isEmpty();
             assertEquals(
                     verdict,
-                    recordCaught ? Verdict.NOT_LINEARIZABLE : Verdict.LINEARIZABLE,
+                    caught ? Verdict.NOT_LINEARIZABLE : Verdict.LINEARIZABLE,
                     mutation + " of seed " + seed + ": " + mutant.get());
         }
         recordCaught("revision order", mutants, mutation);
     }
 
-    /** False answers that no order explains, even without revisions. Each is in one window of many. */
+    /** False responses that no order explains, even without revisions. Each is in one window of many. */
     @ParameterizedTest
     @EnumSource(names = {"CHANGE_READ_RESPONSE", "REPORT_WRONG_BRANCH"})
     void mutatedLongHistory_failsWindowedSearch(Mutation mutation) {
@@ -107,7 +107,7 @@ class MutantsTest {
         }
     }
 
-    /** A member that answers a serializable read from an older state than before. The search cannot find this. */
+    /** A member that serves a serializable read from an older state than before. The search cannot find this. */
     @Test
     void nonMonotonicSerializableReads_areCaught() {
         int mutants = 0;
@@ -180,7 +180,7 @@ class MutantsTest {
         }
     }
 
-    /** Each flaw breaks its promise by a clear margin, so the history is wrong by construction. */
+    /** Each flaw violates its invariant by a clear margin, so the history is wrong by construction. */
     @ParameterizedTest
     @EnumSource
     void flawedLease_violatesExpectedRule(SimulatedLeases.Flaw flaw) {

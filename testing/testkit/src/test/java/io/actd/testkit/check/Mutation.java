@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Ways in which a server's answers or its log could be false. Each turns a correct history into a wrong one, if the history
+ * Ways in which a server's responses or its log could be false. Each turns a correct history into a wrong one, if the history
  * has a place for it. {@link LogModel} proves that the history is wrong: it finds no order.
  */
 enum Mutation {
@@ -143,8 +143,8 @@ enum Mutation {
                     .map(index -> {
                         Operation put = history.operations().get(index);
                         var made = PutResponse.newBuilder().setHeader(header(lastRevision(history)));
-                        Operation hasResponse = Histories.at(put, put.callNanos(), put.callNanos() + 500);
-                        return withOperation(history, index, hasResponse.withResponse(made.build()));
+                        Operation completed = Histories.at(put, put.callNanos(), put.callNanos() + 500);
+                        return withOperation(history, index, completed.withResponse(made.build()));
                     });
         }
     },

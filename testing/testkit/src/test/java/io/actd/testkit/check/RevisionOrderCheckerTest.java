@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** One example for each promise; {@link MutantsTest} tries many random histories. */
+/** One example for each invariant; {@link MutantsTest} tries many random histories. */
 class RevisionOrderCheckerTest {
     private static final Event PUT_A = putEvent(keyValue("k", "a", 2, 2, 1));
     private static final Event PUT_B = putEvent(keyValue("k", "b", 2, 3, 2));
@@ -252,7 +252,7 @@ class RevisionOrderCheckerTest {
         assertEquals(List.of(), RevisionOrderChecker.check(mayExpire));
     }
 
-    /** A delete of unknown outcome could have made either revision, the end of the lease only the first. */
+    /** A delete of unknown outcome could have made either revision, the lease expiry only the first. */
     @Test
     void unknownDeleteAfterLeaseExpiry_isAccepted() {
         Event put = putEvent(PUT_A.getKv().toBuilder().setLease(7).build());
@@ -266,8 +266,8 @@ class RevisionOrderCheckerTest {
     }
 
     /**
-     * Three clients revoke the same lease. Only the call without an answer can have ended it: the revision at which the
-     * lease ended had already been seen when the other calls began.
+     * Three clients revoke the same lease. Only the call without a response can have revoked it: the revision of the
+     * revocation had already been seen when the other calls began.
      */
     @Test
     void noOpRevocations_areNotMistakenForWriter() {

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Makes histories of leases and their holders, with a client that reads and a client that writes all the time. In some the
- * leader changes. The test can ask for a flaw in the first lease.
+ * Generates histories of leases, with one client that reads and one that writes continuously. In some the leader
+ * changes. A test can request a flaw in the first lease.
  */
 final class SimulatedLeases {
     static final long GRACE_NANOS = 1_000;
@@ -30,25 +30,25 @@ final class SimulatedLeases {
     private static final long MAX_OUTAGE_NANOS = 200;
     private static final long MARGIN_NANOS = 3 * READ_EVERY_NANOS; // long enough for a read to show it
 
-    /** A mistake that a server could make with a lease, and the promise that it breaks. */
+    /** A mistake that a server could make with a lease, and the invariant that it violates. */
     enum Flaw {
-        /** Ends the lease before its time. */
+        /** Expires the lease early. */
         EARLY(Rule.LEASE_NOT_EARLY),
-        /** Forgets the lease: answers its keep-alive that it does not exist, although no client revoked it. */
+        /** Loses the lease: reports to a keep-alive that it does not exist, although no client revoked it. */
         LOST(Rule.LEASE_NOT_EARLY),
-        /** Ends the lease long after its time. */
+        /** Expires the lease far too late. */
         LATE(Rule.LEASE_NOT_LATE),
-        /** Never ends the lease. */
+        /** Never expires the lease. */
         IMMORTAL(Rule.LEASE_NOT_LATE),
-        /** Ends the lease, but leaves one of its keys. */
+        /** Expires the lease, but leaves one of its keys. */
         KEY_LEFT(Rule.LEASE_LEAVES_NOTHING),
         /** Says that the lease does not exist, but leaves its only key. */
         ONLY_KEY_LEFT(Rule.LEASE_LEAVES_NOTHING),
-        /** Accepts a put with the lease after the lease has ended. */
+        /** Accepts a put with the lease after it has expired. */
         PUT_AFTER_EXPIRY(Rule.LEASE_LEAVES_NOTHING),
-        /** Renews the lease after it has ended and its key is gone. */
+        /** Renews the lease after it has expired and its key is gone. */
         REVIVED(Rule.LEASE_STAYS_GONE),
-        /** Renews the lease after telling its holder that it does not exist. */
+        /** Renews the lease after reporting to its client that it does not exist. */
         RENEWED_AFTER_NOT_FOUND(Rule.LEASE_STAYS_GONE),
         /** Renews the lease after it was revoked. */
         RENEWED_AFTER_REVOCATION(Rule.LEASE_STAYS_GONE);
@@ -64,7 +64,7 @@ final class SimulatedLeases {
         }
     }
 
-    /** The history of all calls, and the story of each lease as its holder saw it. */
+    /** The history of all calls, and of each lease as its client saw it. */
     record Recording(History history, List<LeaseHistory> leases) {}
 
     private record Change(long atNanos, String key, int lease, boolean put) {}
@@ -73,7 +73,7 @@ final class SimulatedLeases {
     private final List<Change> changes = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
-    private final List<Operation> revocations = new ArrayList<>(); // not answered yet
+    private final List<Operation> revocations = new ArrayList<>(); // without responses yet
     private final long newLeaderNanos;
 
     private SimulatedLeases(long seed) {
@@ -117,7 +117,7 @@ final class SimulatedLeases {
         long ttl = ttlNanos();
         List<Renewal> renewals = renewals(ttl);
         long tried = last(renewals).returnNanos();
-        if (random.nextInt(4) == 0) { // an attempt that got no answer; it may have renewed the lease or not
+        if (random.nextInt(4) == 0) { // an attempt that got no response; it may have renewed the lease or not
             tried += 200;
         }
         long renewed = last(renewals).callNanos()
@@ -128,7 +128,7 @@ final class SimulatedLeases {
             add(id, ttl, renewals, true, tried, revoked, revoked + 50);
         } else {
             long end = renewed + ttl + random.nextLong(GRACE_NANOS / 2);
-            if (newLeaderNanos < renewed + ttl) // it may know how much was left, or not
+            if (newLeaderNanos < renewed + ttl) // the new leader may or may not know the remaining TTL
             end = Math.max(end, newLeaderNanos + random.nextLong(ttl + ELECTION_NANOS));
             add(id, ttl, renewals, false, tried, end, random.nextBoolean() ? LeaseHistory.NEVER : end + 60);
         }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Makes the answers that a correct server gives to a watch, with broken streams and progress notes. Events sent late may
- * be compacted by then: the server leaves out their previous pairs, or cancels the watch.
+ * Makes the responses that a correct server gives to a watch, with broken streams and progress notifications. Events sent late may
+ * be compacted by then: the server leaves out their previous key-values, or cancels the watch.
  */
 final class SimulatedWatch {
     private static final int MAX_DELAY_NANOS = 400;
@@ -53,7 +53,7 @@ final class SimulatedWatch {
             if (cancelled) return;
             long revision = event.getKv().getModRevision();
             if (revision != last) {
-                boolean more = random.nextInt(5) == 0; // one answer may hold several revisions
+                boolean more = random.nextInt(5) == 0; // one response may hold several revisions
                 if (!more) response = send(response, last);
                 last = revision;
             }
@@ -103,7 +103,7 @@ final class SimulatedWatch {
         responses.add(new History.TimedResponse(now, response));
     }
 
-    /** Leaves out previous pairs that are compacted (spec W-12, C-4). */
+    /** Leaves out previous key-values that are compacted (spec W-12, C-4). */
     private static WatchResponse.Builder withoutCompacted(WatchResponse.Builder response, long compacted) {
         for (Event.Builder event : response.getEventsBuilderList()) {
             if (event.getKv().getModRevision() <= compacted) event.clearPrevKv();

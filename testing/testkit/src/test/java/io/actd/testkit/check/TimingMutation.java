@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * False answers that only the times of calls and of watch answers reveal: at another time they could be true. Each is put
- * where it breaks the promise named beside it; a simple scan of the history finds the place.
+ * False responses that only the times of calls and of watch responses reveal: at another time they could be true. Each is put
+ * where it violates the invariant named beside it; a simple scan of the history finds the place.
  */
 enum TimingMutation {
     READ_OLDER_THAN_A_WATCH_HAS_SHOWN(Rule.NOT_STALE) {
@@ -141,7 +141,7 @@ enum TimingMutation {
         this.rule = rule;
     }
 
-    /** The promise that this mutation breaks. */
+    /** The invariant that this mutation violates. */
     Rule rule() {
         return rule;
     }
@@ -149,7 +149,7 @@ enum TimingMutation {
     /** The history with this mutation; empty if the history has no place for it. */
     abstract Optional<History> apply(History history, SplittableRandom random);
 
-    /** Changes the answers of a watch at the given index. */
+    /** Changes the responses of a watch at the given index. */
     private interface WatchChange {
         Optional<List<TimedResponse>> apply(Watch watch, int at);
     }
@@ -166,7 +166,7 @@ enum TimingMutation {
         return mutants.isEmpty() ? Optional.empty() : Optional.of(mutants.get(random.nextInt(mutants.size())));
     }
 
-    /** The answers up to the given index, then a cancellation that came at the same time as the last of them. */
+    /** The responses up to the given index, then a cancellation that came at the same time as the last of them. */
     private static List<TimedResponse> endingWith(Watch watch, int last, long compacted) {
         List<TimedResponse> timedResponses =
                 new ArrayList<>(watch.timedResponses().subList(0, last + 1));
@@ -179,13 +179,13 @@ enum TimingMutation {
         return withOperation(history, index, rejected(history.operations().get(index), reason));
     }
 
-    /** The revision that an answered linearizable read asked for; 0 for any other call. */
+    /** The revision that a successful linearizable read requested; 0 for any other call. */
     private static long requestedRevision(Operation operation) {
         boolean range = Histories.isSuccess(operation) && !operation.isSerializable();
         return range && operation.request() instanceof RangeRequest read ? read.getRevision() : 0;
     }
 
-    /** The newest revision for which a client had asked a compaction before that time. */
+    /** The newest revision to which a client had requested a compaction before that time. */
     private static long requestedCompaction(History history, long nanos) {
         return history.operations().stream()
                 .filter(operation -> operation.callNanos() < nanos)

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** One test for each promise of a watch. The log: put a, put b, delete both in one revision, put a again. */
+/** One test for each invariant of a watch. The log: put a, put b, delete both in one revision, put a again. */
 class WatchCheckerTest {
     private static final KeyValue A2 = keyValue("a", "1", 2, 2, 1);
     private static final KeyValue B3 = keyValue("b", "2", 3, 3, 1);
@@ -68,7 +68,7 @@ class WatchCheckerTest {
                         eventsResponse(PUT_A_AGAIN)));
     }
 
-    /** Spec W-15: an answer may hold several revisions and may end after any of them. */
+    /** Spec W-15: a response may hold several revisions and may end after any of them. */
     @Test
     void severalRevisionsInOneResponse_areAccepted() {
         assertEquals(

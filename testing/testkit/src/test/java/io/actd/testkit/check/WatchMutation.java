@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Ways in which a server could break a promise of a watch. Each breaks the promise named beside it, and proves that with a
+ * Ways in which a server could violate an invariant of a watch. Each violates the invariant named beside it, and proves that with a
  * simple scan of all events shown.
  */
 enum WatchMutation {
@@ -352,15 +352,15 @@ enum WatchMutation {
         this.rule = rule;
     }
 
-    /** The promise that this mutation breaks. */
+    /** The invariant that this mutation violates. */
     Rule rule() {
         return rule;
     }
 
-    /** The answers with this mutation; empty if they have no place for it. */
+    /** The responses with this mutation; empty if they have no place for it. */
     abstract Optional<List<WatchResponse>> apply(Watch watch, List<Event> log, SplittableRandom random);
 
-    /** Whether the promise is broken; does not use the checker. */
+    /** Returns whether the rule is violated, without using the checker. */
     abstract boolean violatesRule(Watch mutant, List<Event> log);
 
     private static List<Integer> indices(List<WatchResponse> responses) {

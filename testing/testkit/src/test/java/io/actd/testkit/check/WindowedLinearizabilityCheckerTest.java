@@ -92,7 +92,7 @@ class WindowedLinearizabilityCheckerTest {
                 WindowedLinearizabilityChecker.sample(history, 1, 9).failures().size());
     }
 
-    /** The log has a write whose client got no answer. */
+    /** The log has a write whose client got no response. */
     @Test
     void writeOfUnknownOutcome_mayHappenInAnyWindow() {
         var result = search(
