@@ -31,9 +31,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The heap holds all answers that clients got, until the checkers have read them. -->
-          <argLine>${test.jvm.args} -Xmx2g ${short.life}</argLine>
-          <environmentVariables><ACTD_JAVA_OPTS>${short.life}</ACTD_JAVA_OPTS></environmentVariables>
+          <!-- The heap holds all responses that the clients received, until the checkers have read them. -->
+          <argLine>${test.jvm.args} -Xmx2g ${test.jit.args}</argLine>
+          <environmentVariables><ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS></environmentVariables>
           <systemPropertyVariables combine.children="append">
             <target>${target}</target>
             <actd.command>${actd.command}</actd.command>
@@ -45,11 +45,11 @@
   </build>
 
   <profiles>
-    <!-- For parallel builds (mvn -T 2 -Dstories.last): fault stories need the built package and free processors, so they run after
+    <!-- For parallel builds (mvn -T 2 -Dfaults.last): fault tests need the built package and idle CPUs, so they run after
          these modules. Nothing of these modules is on the class path. -->
     <profile>
       <id>last</id>
-      <activation><property><name>stories.last</name></property></activation>
+      <activation><property><name>faults.last</name></property></activation>
       <dependencies>
         <dependency>
           <groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>

@@ -7,7 +7,7 @@ if [ -n "${ETCDCTL_USER-}" ]; then
     export ETCDCTL_USER="$ETCDCTL_USER:$ETCDCTL_PASSWORD"
     unset ETCDCTL_PASSWORD
 fi
-# As in every Go client, a new session ends a second after this time if its member is restarted meanwhile.
+# As in every Go client, a new session expires a second after this time if its member is restarted meanwhile.
 export ETCDCTL_DIAL_TIMEOUT=1m
 dir=$(mktemp -d)
 jobs=
@@ -78,13 +78,13 @@ etcdctl downgrade enable 3.6
 until_prints 3.6.0 sh -c 'etcdctl endpoint status -w fields | grep StorageVersion | cut -d\" -f4 | sort -u'
 etcdctl downgrade cancel
 echo "passed: defrag, hashkv, downgrade"
-# Takes a minute. It may say FAIL on a machine busy with other work, so it gets a second try.
+# Takes a minute. It may print FAIL on a host busy with other work, so it gets a second try.
 perf() {
     etcdctl check perf --auto-compact --auto-defrag >"$dir/perf" 2>&1 || true
     grep -o '\(PASS\|FAIL\|Slowest\).*' "$dir/perf"
     grep -q '^PASS$' "$dir/perf"
 }
-if [ -z "${ETCDCTL_USER-}" ]; then # with TLS, etcdctl does not believe the certificate of /metrics, which it reads for this check
+if [ -z "${ETCDCTL_USER-}" ]; then # with TLS, etcdctl does not trust the certificate of /metrics, which it reads for this check
     etcdctl check datascale --auto-compact --auto-defrag
     echo "passed: check datascale (without TLS)"
 fi

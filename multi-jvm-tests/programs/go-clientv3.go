@@ -26,7 +26,7 @@ func main() {
 	defer cancel()
 	urls := strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")
 	secure := clientv3.SecureConfig{Cert: os.Getenv("ETCDCTL_CERT"), Key: os.Getenv("ETCDCTL_KEY"), Cacert: os.Getenv("ETCDCTL_CACERT")}
-	// A session without a keep-alive yet ends a second after DialTimeout, whatever its TTL. A restart may take longer than the default.
+	// A session without a keep-alive yet expires a second after DialTimeout, whatever its TTL. A restart may take longer than the default.
 	spec := &clientv3.ConfigSpec{Endpoints: urls, DialTimeout: time.Minute, Secure: &secure}
 	if user := os.Getenv("ETCDCTL_USER"); user != "" {
 		spec.Auth = &clientv3.AuthConfig{Username: user, Password: os.Getenv("ETCDCTL_PASSWORD")}
@@ -106,7 +106,7 @@ func main() {
 	check(string(must(cache.Get(ctx, "a/2")).Kvs[0].Value) == "new", "a stale cache")
 	fmt.Println("passed: caches (leasing)")
 
-	// The name leads to the member itself: like every gRPC server it answers health checks.
+	// The name resolves to the member itself: like every gRPC server it serves health checks.
 	transport := insecure.NewCredentials()
 	if strings.HasPrefix(urls[0], "https:") {
 		transport = credentials.NewTLS(&tls.Config{RootCAs: config.TLS.RootCAs, GetClientCertificate: config.TLS.GetClientCertificate, ServerName: "127.0.0.1"})

@@ -21,7 +21,7 @@ run() {
 }
 run .
 tests=$(grep -ac '^--- \(PASS\|FAIL\)' log)
-# Some tests wait only a tenth of a second for the server, which is too short on a busy machine.
+# Some tests wait only a tenth of a second for the server, which is too short on a busy host.
 for _ in 1 2 3; do
     [ -n "$failed" ] || break
     echo "once more: $failed"

@@ -1,4 +1,4 @@
-// The client for Node.
+// The Node.js client.
 // needs: etcd3@1.1.2
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -45,7 +45,7 @@ console.log('restart');
 await once(process.stdin, 'data');
 process.stdin.destroy();
 
-// A restart ends simple tokens, and this client does not log in again for a watch.
+// A restart invalidates simple tokens, and this client does not log in again for a watch.
 if (ETCDCTL_USER) watcher = await connect().watch().prefix('w/').startRevision(from).create();
 const seen = once(watcher, 'put');
 for (let attempt = 0; ; attempt++) {

@@ -65,7 +65,7 @@ class Node:
             self.process = subprocess.Popen([tool / "patroni", self.config], stdout=log, stderr=log, cwd=folder, **user)
 
     def kill(self):
-        """kill -9 for Patroni and PostgreSQL, as if the machine lost its power."""
+        """kill -9 for Patroni and PostgreSQL, as if the host lost power."""
         self.process.kill()
         self.process.wait()
         if (file := self.data / "postmaster.pid").exists():

@@ -1,4 +1,4 @@
-// The client for Rust.
+// The Rust client.
 // needs: etcd-client@0.21.1 --features tls
 // needs: tokio@1 --features full
 use etcd_client::*;

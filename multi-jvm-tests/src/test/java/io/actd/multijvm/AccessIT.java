@@ -25,7 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Users with certificates and with passwords, over TLS, while members die and come back (spec ). */
+/**
+ * Tests certificate and password authentication over TLS while members are killed and restarted (spec A-20 to A-26).
+ */
 class AccessIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -119,7 +121,7 @@ class AccessIT {
             put(byPassword, "/app/e");
         }
         manage("role", "revoke-permission", "app", "--prefix=true", "/app/");
-        for (var endpoint : cluster.endpoints()) { // every member refuses, even if it applied the change late
+        for (var endpoint : cluster.endpoints()) { // every member denies access, even if it applied the change late
             var answer = etcdctl(List.of(endpoint), "alice", "get", "/app/a");
             assertTrue(answer.err().contains("permission denied"), answer::all);
         }

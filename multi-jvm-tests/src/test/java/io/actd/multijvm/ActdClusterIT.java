@@ -40,7 +40,7 @@ class ActdClusterIT {
     @TempDir
     Path dir;
 
-    /** Ends the processes that a failed test left running. */
+    /** Kills the processes that a failed test left running. */
     @AfterEach
     void stop() {
         for (Process process : started) {
@@ -108,7 +108,7 @@ class ActdClusterIT {
                 .isPresent());
     }
 
-    /** Sends SIGINT only to the script, which must end the members itself. */
+    /** Sends SIGINT only to the script, which must stop the members itself. */
     private static void endByCtrlC(Process cluster) throws InterruptedException {
         List<ProcessHandle> below = cluster.descendants().toList();
         ExternalCommand.run(List.of("kill", "-INT", Long.toString(cluster.pid())), Map.of(), "");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code actdctl backup run} as a process of its own, which the test kills just as it kills the server. */
+/** Runs {@code actdctl backup run} as a separate process and kills it together with the server. */
 @Tag("soak")
 class BackupIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

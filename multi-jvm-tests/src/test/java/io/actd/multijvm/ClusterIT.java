@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The life of one cluster of three processes, from its first start to the loss of two members, with etcdctl. */
+/** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of two members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -153,7 +153,9 @@ class ClusterIT {
         assertEquals("OK\n", out(deposed, "put", "moved", "v"));
     }
 
-    /** Returns the previous leader; empty if the transfer was given up, as it may be, or there was an election. */
+    /**
+     * Returns the previous leader; empty if the transfer was aborted, which is allowed, or if there was an election.
+     */
     private static Optional<ServerProcess> moveLeader() {
         ServerProcess leader = cluster.leader();
         ServerProcess follower = cluster.follower();
@@ -183,7 +185,7 @@ class ClusterIT {
         assertEquals("missed-49\nv\n", out(killed, "get", "missed-49"));
     }
 
-    // M-11, M-12: the others find the member at its new URL
+    // M-11, M-12: the peers find the member at its new URL
     @Tag("soak")
     @Test
     @Order(5)
@@ -214,7 +216,7 @@ class ClusterIT {
     void newMember_joinsAsLearner_isPromoted_removed_andEnds() {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
-        ExternalCommand.Result added = Await.value( // refused as unhealthy while connections are young (OP-55)
+        ExternalCommand.Result added = Await.value( // rejected as unhealthy while the peer connections are new (OP-55)
                 "a learner is added", TIMEOUT, () -> Optional.of(etcdctl(
                                 any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
                         .filter(result -> result.exitCode() == 0));
@@ -263,10 +265,10 @@ class ClusterIT {
         learner.log().await("the member has been permanently removed from the cluster", TIMEOUT);
         assertEquals(3, out(any, "member", "list").lines().count());
         learner.relaunch();
-        assertEquals(0, learner.awaitExit(), "what was removed can not come back");
+        assertEquals(0, learner.awaitExit(), "a removed member cannot rejoin");
     }
 
-    // OP-33, OP-35: the member is refused, and the cluster goes on
+    // OP-33, OP-35: the member fails to start, and the cluster keeps running
     @Tag("soak")
     @Test
     @Order(7)
@@ -314,7 +316,8 @@ class ClusterIT {
         down.restart();
     }
 
-    // faults M4: a member is started on the directory of another. The log says so, and the right directory heals it.
+    // faults M4: a member is started on another member's data directory. It logs that, and recovers with the right
+    // directory.
     @Tag("soak")
     @Test
     @Order(9)
@@ -381,7 +384,7 @@ class ClusterIT {
         assertEquals("OK\n", out(alone, "put", "alone", "v"));
     }
 
-    /** Whether the change was made, now or by an earlier attempt whose answer was lost. */
+    /** Whether the change was made, now or by an earlier attempt whose response was lost. */
     private static boolean isDone(ExternalCommand.Result change, String ifBefore) {
         return change.exitCode() == 0 || change.all().contains(ifBefore);
     }

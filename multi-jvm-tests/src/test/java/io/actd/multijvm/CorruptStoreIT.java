@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk returns wrong data although no file looks damaged (docs/operations/lost-disks.md). */
+/** Tests members whose disk silently returns wrong data (docs/operations/lost-disks.md). */
 @Tag("soak")
 class CorruptStoreIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -87,7 +87,7 @@ class CorruptStoreIT {
     void memberWithADamagedTable_getsItsDataFromTheOthers(boolean hasNewestRevision) throws IOException {
         Assumptions.assumeTrue(System.getenv("ETCD_BACKEND") == null, "this is about the files of LevelDB");
         ServerProcess damaged = stoppedFollower();
-        damaged.restart(); // a start makes a table
+        damaged.restart(); // a restart writes an SST file
         if (!hasNewestRevision) Members.put(damaged, "later", "1");
         damaged.terminate();
         var revisions = damaged.config().dataDir().resolve("member/snap/db/revisions");
@@ -112,12 +112,12 @@ class CorruptStoreIT {
         return follower;
     }
 
-    /** Asks often, because a small store is replaced within seconds. */
+    /** Polls often, because a small store is replaced within seconds. */
     private static void awaitAnswer(EtcdClient client, String expected) {
         Await.until(expected, TIMEOUT, () -> expected.equals(localAnswer(client)));
     }
 
-    /** This member's own answer for the key: its value, or the reason for the refusal. */
+    /** The result of a serializable read of the key: its value, or the error text. */
     private static String localAnswer(EtcdClient client) {
         var local = RangeRequest.newBuilder().setKey(EtcdClient.bytes(KEY)).setSerializable(true);
         try {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The only member is killed under load. Use {@code -Dstories.scale=20 -Dstories.seed=7} for a long run. */
+/** The only member is killed under load. Use {@code -Dfaults.scale=20 -Dfaults.seed=7} for a long run. */
 class CrashIT {
     private static final int CYCLES = FaultCluster.times(6);
     private static final long SEED = FaultCluster.seed();
@@ -75,7 +75,7 @@ class CrashIT {
         SplittableRandom random = new SplittableRandom(SEED);
         while (kills < CYCLES) {
             load.awaitWrites(LEAST_WRITES + random.nextInt(MORE_WRITES));
-            assertEquals(ServerProcess.KILLED, server.process().kill9(), "it lived until then");
+            assertEquals(ServerProcess.KILLED, server.process().kill9(), "the member exited before it was killed");
             kills++;
             server.process().restart();
         }

@@ -220,7 +220,7 @@ class EtcdctlIT {
         return words.toArray(String[]::new);
     }
 
-    /** Runs the command on both servers; both must print and end alike. */
+    /** Runs the command on both servers; output and exit code must match. */
     private static void play(String input, String... command) {
         compare(run(server, input, command), run(etcd, input, command));
     }

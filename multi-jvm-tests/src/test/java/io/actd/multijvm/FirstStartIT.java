@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member that is killed at any moment of its first start serves after the next start with the same command line. The
- * moments are spread over the whole start; {@code -Dstories.scale=10} tries ten times as many.
+ * A member that is killed at any point of its first start must serve after a restart with the same command line. The
+ * kill times are spread over the whole startup; {@code -Dfaults.scale=10} tries ten times as many.
  */
 class FirstStartIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -41,7 +41,7 @@ class FirstStartIT {
     @BeforeEach
     void onlyOurs() {
         Assumptions.assumeTrue(
-                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd's first start can not always be repeated");
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd's first start cannot always be repeated");
     }
 
     @Tag("soak")
@@ -92,7 +92,7 @@ class FirstStartIT {
         }
     }
 
-    /** The joining member always receives the whole store, because the log of the first member is too short. */
+    /** The joining member always receives a snapshot, because the first member's log is compacted. */
     @Tag("soak")
     @Test
     void joiningMemberKilledAtAnyMoment_joinsAndVotes() {
@@ -133,7 +133,7 @@ class FirstStartIT {
         joining.awaitReady();
     }
 
-    /** Measures the second start, because the first must still read the program from the disk. */
+    /** Measures the second start, because the first runs with a cold page cache. */
     private long lengthOfAStart() {
         servers.start();
         long begun = System.nanoTime();
@@ -177,7 +177,9 @@ class FirstStartIT {
         untilDone(at, ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
     }
 
-    /** Asks until the change is made. The text is the error of a member that has already made it. */
+    /**
+     * Retries until the change is made. {@code alreadyDone} is the error text that means an earlier attempt made it.
+     */
     private static <Q, R> void untilDone(
             ServerProcess at, MethodDescriptor<Q, R> method, Q request, String alreadyDone) {
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {

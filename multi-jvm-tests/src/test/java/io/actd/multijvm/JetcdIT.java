@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** jetcd 0.8.5, the usual Java client, against one member. */
+/** Tests jetcd 0.8.5, the common Java client, against one member. */
 class JetcdIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

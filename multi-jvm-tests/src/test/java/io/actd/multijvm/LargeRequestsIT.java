@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Large, valid requests of all kinds, in random order and at the same time, against three members with the heap of a 256 MiB
- * container. {@code -Dstories.seed=N} chooses another order, {@code -Dstories.scale=N} runs N rounds.
+ * container. {@code -Dfaults.seed=N} chooses another order, {@code -Dfaults.scale=N} runs N rounds.
  */
 @Tag("soak")
 @Isolated
@@ -37,12 +37,12 @@ class LargeRequestsIT {
     @RegisterExtension
     final Servers servers = new Servers();
 
-    private final Random random = new Random(Long.getLong("stories.seed", 1));
+    private final Random random = new Random(Long.getLong("faults.seed", 1));
 
     @Test
     void largeRequestsOnSmallHeaps_noMemberCrashesAndAllRestart() {
         var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
-        for (int round = 0; round < Integer.getInteger("stories.scale", 1); round++) {
+        for (int round = 0; round < Integer.getInteger("faults.scale", 1); round++) {
             try (var client =
                     EtcdClient.connect(cluster.member(random.nextInt(3)).endpoint(), TIMEOUT)) {
                 var requests = new LargeRequests(client, random);

@@ -48,7 +48,7 @@ class LargeValuesIT {
         assertTrue(Members.puts(away) >= PUTS + CLIENTS * 5);
     }
 
-    /** Puts from all clients at once, spread over these members. Refused puts are tried again. */
+    /** Puts from all clients concurrently, spread over these members. Rejected puts are retried. */
     private static void put(List<ServerProcess> members, int puts) {
         AtomicInteger next = new AtomicInteger();
         try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {

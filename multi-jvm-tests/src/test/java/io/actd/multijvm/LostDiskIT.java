@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A disk is lost, damaged, copied or put back to an earlier state, and the member is started again with its unchanged
- * command line (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
+ * A disk is lost, corrupted, copied or rolled back, and the member is restarted with its unchanged command line
+ * (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
  */
 class LostDiskIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 60));
@@ -145,7 +145,6 @@ class LostDiskIT {
         cluster.awaitEqualHashes();
     }
 
-    // ---- helpers
 
     private Path copyOfDisk(ServerProcess member) throws IOException {
         Path copy = servers.newDirectory().resolve("copy");
@@ -166,7 +165,7 @@ class LostDiskIT {
         }
     }
 
-    /** The member serves, has this many pairs and the same data as the others. */
+    /** Asserts that the member serves, has this many keys, and has the same data as its peers. */
     private void hasAll(ServerProcess member, int pairs) {
         member.awaitReady();
         assertEquals(pairs, count(member));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Many clients read everything at once. All their answers together are larger than the member's heap. */
+/** Many clients read all keys at once. Together their responses are larger than the member's heap. */
 @Isolated
 @Tag("soak")
 class ManyReadersIT {

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The metrics that three members show of themselves and each other while members stop and start (operations.md §8). */
+/**
+ * Tests the metrics that three members report about themselves and their peers while members stop and start
+ * (operations.md §8).
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MetricsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -179,7 +182,7 @@ class MetricsIT {
         return "{Local=\"" + hex(local) + "\",Remote=\"" + hex(remote) + "\"}";
     }
 
-    /** The member that has counted this. It may be any of them, because the leader may change. */
+    /** Waits until one of the members has a positive value. It may be any of them, because the leader may change. */
     private static ServerProcess awaitAny(List<ServerProcess> members, String series) {
         return Await.value(series, TIMEOUT, () -> members.stream()
                 .filter(member -> ScrapedMetrics.of(member)
@@ -196,7 +199,7 @@ class MetricsIT {
         });
     }
 
-    /** The present value, as soon as the member answers. */
+    /** The current value, as soon as the member responds. */
     private static double now(ServerProcess member, String series) {
         return ScrapedMetrics.await(member, TIMEOUT).value(series).orElseThrow();
     }

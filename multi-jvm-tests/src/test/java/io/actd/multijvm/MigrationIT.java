@@ -41,7 +41,7 @@ class MigrationIT {
     @RegisterExtension
     final Servers servers = new Servers();
 
-    /** The data that must not change during the move. The hash covers every revision of every key. */
+    /** The data that must not change during the migration. The hash covers every revision of every key. */
     private record Contents(long revision, int hash, List<?> pairs, SortedSet<String> leaseKeys, String users) {
         static Contents of(ServerProcess member) {
             try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
@@ -85,7 +85,7 @@ class MigrationIT {
         return result.out();
     }
 
-    /** Writes keys with history and leases and users with rights, and compacts in between. */
+    /** Writes keys with history, leases, and users with permissions, and compacts in between. */
     private static void fill(ServerProcess member, int keys) throws Exception {
         try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
             client.call(
@@ -126,7 +126,7 @@ class MigrationIT {
         return members;
     }
 
-    /** The same members as another program on other directories. */
+    /** Converts the members' data into new directories for the other server. */
     private List<ServerConfig> moved(List<ServerConfig> members, ServerUnderTest target, String command) {
         return members.stream()
                 .map(member -> {
@@ -191,7 +191,7 @@ class MigrationIT {
         fill(first, 5_000);
         var before = Contents.of(first);
 
-        // Only one member starts from the snapshot. The others get all data from it.
+        // Only one member starts from the snapshot. Its peers get all data from it.
         var actd = servers.configureCluster(ServerUnderTest.ACTD, 3);
         actdutl(restore(snapshot(first), actd.get(1)).toArray());
         var members = start(actd);

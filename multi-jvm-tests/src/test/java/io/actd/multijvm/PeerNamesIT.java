@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two members with host names in their peer URLs. A hosts file stands for the name server. */
+/** Two members with host names in their peer URLs. A hosts file replaces DNS. */
 @Tag("soak")
 class PeerNamesIT {
     @RegisterExtension

@@ -176,7 +176,7 @@ class ProcessIT {
         put(owner, "k", "v");
     }
 
-    // R5 and the bounded-answer rule: a paused process answers correctly once it goes on
+    // R5 and the bounded-answer rule: a paused process responds correctly once it is resumed
     @Tag("soak")
     @Test
     void pausedProcess_goesOnAfterwards() {

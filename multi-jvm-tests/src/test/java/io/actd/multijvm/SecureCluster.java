@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three members with TLS. Each also has one port without TLS, for the test's own questions. */
+/** Three members with TLS. Each also has a plaintext port for the test's own requests. */
 final class SecureCluster {
     private final Servers servers;
     private final Path directory;

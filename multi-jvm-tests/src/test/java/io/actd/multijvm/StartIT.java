@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start of members: where they listen, and which ports are open before they are ready (operations.md §5, §7). */
+/**
+ * Tests the startup of members: where they listen, and which ports are open before they are ready (operations.md §5,
+ * §7).
+ */
 class StartIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}200";
@@ -186,7 +189,7 @@ class StartIT {
         assertEquals(143, server.terminate());
     }
 
-    // spec OP-32: a member that finds a log does not found a new cluster
+    // spec OP-32: a member that has a WAL does not bootstrap a new cluster
     @Tag("soak")
     @Test
     void reusedDataDirectory_isWhatItWas() {
@@ -204,7 +207,7 @@ class StartIT {
         assertEquals(Members.id(again), Members.awaitStatus(again).getLeader());
     }
 
-    // spec OP-33: a name belongs to one member, so two processes with the same name cannot found a cluster
+    // spec OP-33: a name belongs to one member, so two processes with the same name cannot bootstrap a cluster
     @Tag("soak")
     @Test
     void twoMembersOfOneName_areRefused() {

@@ -29,15 +29,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The log of a stopped member is cut or has a wrong bit. The member starts with all entries before a torn tail, or refuses to
- * start and names the damaged place (track record D12, D15; spec FM-33…FM-35). The log's own tests try every offset.
+ * Truncates the WAL of a stopped member or flips a bit in it. The member either starts with all entries before a torn
+ * tail, or fails to start and names the corrupt offset (track record D12, D15; spec FM-33…FM-35). The WAL's unit tests
+ * try every offset.
  */
 @Tag("soak")
 class WalCorruptionIT {
     private static final int PUTS = 40;
     private static final int CUTS = FaultCluster.times(6);
     private static final int FLIPS = FaultCluster.times(6);
-    /** The errors when a cut log ends before the last applied entry, although the rest of it is not damaged. */
+    /** The errors for a truncated WAL that is otherwise intact but ends before the last applied entry. */
     private static final Pattern SHORT_LOG =
             Pattern.compile("ends at entry \\d+, but the store holds entry \\d+|commit-within-log broken");
 

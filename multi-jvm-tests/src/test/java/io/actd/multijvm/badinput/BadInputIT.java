@@ -41,7 +41,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that break the protocol get a clear error or no answer. Other clients notice nothing, and memory stays bounded. */
+/**
+ * Clients that violate the protocol get a clear error or no response. Other clients are unaffected, and memory stays
+ * bounded.
+ */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BadInputIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -56,7 +59,7 @@ class BadInputIT {
 
     @BeforeAll
     static void startServer() {
-        // With a small heap a leak soon uses up the memory, which ends the process.
+        // With a small heap, a leak soon exhausts the memory and terminates the process.
         ServerConfig config =
                 SERVERS.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx512m"));
         server = SERVERS.launch(config).awaitReady();
@@ -169,7 +172,7 @@ class BadInputIT {
         try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
             byte[] put = RawHttp2.grpcFrame(0, 3, new byte[] {0x0a, 0x01, 'k'});
             client.greet().call(1, PUT, "text/plain").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put);
-            assertTrue(client.read().length() > 0, "some answer");
+            assertTrue(client.read().length() > 0, "no response");
         }
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
             assertEquals(0, client.get("k-of-wrong-type").getCount());

@@ -42,13 +42,13 @@ final class RawHttp2 implements AutoCloseable {
         }
     }
 
-    /** The client preface and empty settings. */
+    /** Sends the client preface and empty settings. */
     RawHttp2 greet() {
         return send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII))
                 .frame(SETTINGS, 0, 0, new byte[0]);
     }
 
-    /** Request headers of a gRPC call on a stream. */
+    /** Sends the request headers of a gRPC call on a stream. */
     RawHttp2 call(int stream, String path, String contentType) {
         return frame(
                 HEADERS,
@@ -97,7 +97,10 @@ final class RawHttp2 implements AutoCloseable {
         return this;
     }
 
-    /** Reads until the server ends this stream; whether it had data. Throws if the server closes the connection first. */
+    /**
+     * Reads until the server closes this stream, and returns whether it carried data. Throws if the server closes the
+     * connection first.
+     */
     boolean receivesMessage(int stream) {
         try {
             socket.setSoTimeout(60_000);
@@ -117,7 +120,7 @@ final class RawHttp2 implements AutoCloseable {
         }
     }
 
-    /** Reads until this text has come; false if the server closes the connection or is silent before. */
+    /** Reads until this text has arrived; false if the server closes the connection or the read times out first. */
     boolean readUntil(String text) {
         var seen = new StringBuilder();
         try {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for a condition by checking it often. If it never holds, the failure names it. */
+/** Polls for a condition. On a timeout, the failure names the condition. */
 public final class Await {
     private static final Set<Status.Code> NOT_NOW = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
@@ -25,14 +25,14 @@ public final class Await {
         return Polling.await(what, timeout, value);
     }
 
-    /** Like {@link #value}, but asks only ten times a second: for conditions that are expensive to check. */
+    /** Like {@link #value}, but polls only ten times a second, for conditions that are expensive to check. */
     public static <T> T seldom(String what, Duration timeout, Supplier<Optional<T>> value) {
         return Polling.await(what, timeout, Duration.ofMillis(100), value);
     }
 
     /**
-     * Returns the answer of the call. Calls again while the server is unavailable, too busy or too slow, as in an election.
-     * Throws any other error.
+     * Returns the response of the call. Retries while the server is unavailable, overloaded or too slow, as during an
+     * election. Throws any other error.
      */
     public static <T> T answer(String what, Duration timeout, Supplier<T> call) {
         return seldom(what, timeout, () -> {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A streaming call that reads answers as fast as it can and keeps them all in order. */
+/** A bidirectional streaming call that reads responses as fast as it can and keeps them all in order. */
 public final class DuplexStream<Q, R> implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -37,35 +37,35 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
         call.sendMessage(request);
     }
 
-    /** Tells the server that nothing more will be sent. */
+    /** Signals that no more requests will be sent. */
     public void halfClose() {
         call.halfClose();
     }
 
-    /** All answers so far. */
+    /** All responses so far. */
     public List<R> answers() {
         synchronized (answers) {
             return List.copyOf(answers);
         }
     }
 
-    /** The answers received so far, from this index on. */
+    /** The responses received so far, from this index on. */
     public List<R> answersFrom(int index) {
         synchronized (answers) {
             return List.copyOf(answers.subList(index, answers.size()));
         }
     }
 
-    /** The number of answers received so far. */
+    /** The number of responses received so far. */
     public int count() {
         synchronized (answers) {
             return answers.size();
         }
     }
 
-    /** Waits for answer number {@code index}, counted from 0. */
+    /** Waits for the response with this zero-based index. */
     public R await(int index) {
-        return Await.value("answer " + index, TIMEOUT, () -> {
+        return Await.value("response " + index, TIMEOUT, () -> {
             synchronized (answers) {
                 if (index < answers.size()) {
                     return Optional.of(answers.get(index));
@@ -83,12 +83,12 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
         }
     }
 
-    /** The final status, if the stream has ended. */
+    /** The final status, if the stream is closed. */
     public Optional<Status> end() {
         return Optional.ofNullable(end);
     }
 
-    /** Waits for the end of the stream. */
+    /** Waits until the stream is closed. */
     public Status awaitEnd() {
         return Await.value("end of stream", TIMEOUT, this::end);
     }

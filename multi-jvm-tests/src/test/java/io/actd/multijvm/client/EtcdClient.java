@@ -75,16 +75,16 @@ public final class EtcdClient implements AutoCloseable {
         return ClientCalls.futureUnaryCall(channel.newCall(method, options()), request);
     }
 
-    /** Calls without waiting. If there is no connection, the call waits for one until its time is over. */
+    /** Calls without blocking. If there is no connection, the call waits for one until its deadline. */
     public <Q, R> ListenableFuture<R> sendPatiently(MethodDescriptor<Q, R> method, Q request) {
         return ClientCalls.futureUnaryCall(channel.newCall(method, options().withWaitForReady()), request);
     }
 
-    /** Calls with one request on a stream of requests, and waits for the first answer. */
+    /** Sends one request on a stream and waits for the first response. */
     public <Q, R> R first(MethodDescriptor<Q, R> method, Q request) {
         Iterator<R> answers = ClientCalls.blockingServerStreamingCall(channel, method, options(), request);
         if (!answers.hasNext()) {
-            throw Status.UNKNOWN.withDescription("ended without an answer").asRuntimeException();
+            throw Status.UNKNOWN.withDescription("closed without a response").asRuntimeException();
         }
         return answers.next();
     }
@@ -98,7 +98,7 @@ public final class EtcdClient implements AutoCloseable {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** Stores a pair. */
+    /** Puts a key. */
     public PutResponse put(String key, String value) {
         return call(
                 KVGrpc.getPutMethod(),

@@ -27,7 +27,7 @@ public final class WatchStream implements AutoCloseable {
         return stream;
     }
 
-    /** Asks for a watch. */
+    /** Sends a create request. */
     public void create(WatchCreateRequest request) {
         stream.send(WatchRequest.newBuilder().setCreateRequest(request).build());
     }
@@ -40,7 +40,7 @@ public final class WatchStream implements AutoCloseable {
                 .build());
     }
 
-    /** Asks for the end of a watch. */
+    /** Sends a cancel request. */
     public void cancel(long watchId) {
         stream.send(WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watchId))

@@ -14,8 +14,8 @@ import io.grpc.StatusRuntimeException;
 import java.util.Optional;
 
 /**
- * Asks one member for changes of the cluster. Each {@code try…} method returns true if the change is made, and empty if it is
- * not possible at the moment.
+ * Sends administrative requests to one member. Each {@code try…} method returns true if the change was made, and empty
+ * if it is not possible at the moment.
  */
 final class AdminClient {
     private static final String URL_KNOWN = "Peer URLs already exists";
@@ -30,7 +30,7 @@ final class AdminClient {
         return new AdminClient(member);
     }
 
-    /** Only the leader accepts this (spec MT-12). It gives up if the other member is too far behind. */
+    /** Only the leader accepts this (spec MT-12). It aborts the transfer if the target lags too far behind. */
     void tryMoveLeader(long to) {
         tryTo(
                 MaintenanceGrpc.getMoveLeaderMethod(),
@@ -73,7 +73,7 @@ final class AdminClient {
         return tryTo(MaintenanceGrpc.getAlarmMethod(), request, "");
     }
 
-    /** The text is the error after an earlier attempt that was carried out although its answer was lost. */
+    /** {@code alreadyDone} is the error text that means an earlier attempt succeeded but its response was lost. */
     private <Q extends Message, R extends Message> Optional<Boolean> tryTo(
             MethodDescriptor<Q, R> method, Q request, String alreadyDone) {
         try (EtcdClient client = member.connect()) {

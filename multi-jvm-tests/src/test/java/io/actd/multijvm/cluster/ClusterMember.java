@@ -24,7 +24,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the cluster: a process that tests can kill, pause, start again and deprive of its data. */
+/** A member of the cluster: a process that tests can kill, pause, restart and wipe. */
 public final class ClusterMember implements ServerEndpoint {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -46,8 +46,8 @@ public final class ClusterMember implements ServerEndpoint {
     private long id;
 
     /**
-     * @param clock the member's own wall clock; null for the machine's
-     * @param disk the member's forgetful disk; null for the machine's disk
+     * @param clock the member's fake wall clock; null for the host's
+     * @param disk the member's power-loss disk; null for the host's disk
      */
     ClusterMember(
             Servers servers,
@@ -67,7 +67,7 @@ public final class ClusterMember implements ServerEndpoint {
         return process.config().name();
     }
 
-    /** Kills the member. Fails if it had ended by itself before. */
+    /** Kills the member. Fails if it had already exited. */
     public void kill() {
         ends.mayCome(process);
         ends.came(process, process.kill9(), ServerProcess.KILLED);
@@ -94,7 +94,7 @@ public final class ClusterMember implements ServerEndpoint {
         disk().comeBack();
     }
 
-    /** Makes every write and every sync of the disk fail. The member must end and log the reason. */
+    /** Makes every write and sync of the disk fail. The member must exit and log the reason. */
     public void diskErrors() {
         cutPower();
         endsTelling(DISK_ERROR);
@@ -108,12 +108,12 @@ public final class ClusterMember implements ServerEndpoint {
 
     private PowerLossDisk disk() {
         if (disk == null) {
-            throw new IllegalStateException("not started on disks that forget");
+            throw new IllegalStateException("not started on power-loss disks");
         }
         return disk;
     }
 
-    /** Stops the member with SIGTERM, and returns once it has ended. */
+    /** Stops the member with SIGTERM, and returns once it has exited. */
     public void stop() {
         ends.mayCome(process);
         ends.came(process, process.terminate(), ExpectedExits.TERMINATED);
@@ -127,7 +127,7 @@ public final class ClusterMember implements ServerEndpoint {
         faults.saw(FaultCounters.Kind.PAUSE);
     }
 
-    /** Lets a paused process go on. */
+    /** Resumes a paused process. */
     public void resume() {
         process.resume();
         paused = false;
@@ -140,7 +140,7 @@ public final class ClusterMember implements ServerEndpoint {
         awaitReady();
     }
 
-    /** Makes the disk slow, and returns once a sync has taken long. */
+    /** Makes the disk slow, and returns once a slow sync has been observed. */
     public void slowDisk() {
         slowness().begin(process);
         faults.saw(FaultCounters.Kind.DISK_SLOW);
@@ -155,31 +155,31 @@ public final class ClusterMember implements ServerEndpoint {
         return new SlowDisk(config().dataDir().resolveSibling("slow"));
     }
 
-    /** Flips a bit in the middle of the log. The member must not run. */
+    /** Flips a bit in the middle of the WAL. The member must be down. */
     public void flipBitInLog() {
         WalFile wal = WalFile.newest(config().walDir());
         WalFile.Record middle = wal.records().get(wal.records().size() / 2);
         WalFile.flip(wal.path(), (middle.begin() + middle.end()) / 2, 0);
     }
 
-    /** Starts the member. It must log where its log is damaged, and still vote again. */
+    /** Restarts the member. It must log where its WAL is corrupt, and become a voter again. */
     public void tellsOfItsLog_andIsReplaced() {
         restart();
         awaitVote();
         if (!WalFile.PLACE.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
             throw new AssertionError(
-                    this + " does not tell of its log:\n" + process.log().tail(50));
+                    this + " did not log the corrupt WAL offset:\n" + process.log().tail(50));
         }
         faults.saw(FaultCounters.Kind.LOG_DAMAGED);
     }
 
-    /** Starts the member, which must refuse and log that its disk is full. */
+    /** Starts the member, which must exit and log that its disk is full. */
     public void refusesItsDisk() {
         process.relaunch();
         endsTelling(NO_SPACE);
     }
 
-    /** Waits until the member ends, which must log that its disk is full. */
+    /** Waits until the member exits; it must log that its disk is full. */
     public void endsForWantOfSpace() {
         ends.areAwaited();
         endsTelling(NO_SPACE);
@@ -190,24 +190,24 @@ public final class ClusterMember implements ServerEndpoint {
         int status = process.awaitExit();
         if (status != 1
                 || !reason.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
-            throw new AssertionError(this + " ended with " + status + " and told:\n"
+            throw new AssertionError(this + " exited with " + status + " and logged:\n"
                     + process.log().tail(50));
         }
     }
 
-    /** Sets the member's wall clock off by this much, and returns once its answers show that. */
+    /** Offsets the member's wall clock by this much, and returns once its responses show that. */
     public void clockJump(Duration by) {
         if (clock == null) {
             throw new IllegalStateException("not started with a clock of its own");
         }
         clock.jump(by);
-        Await.seldom(this + " tells another time", PATIENCE, () -> ScrapedMetrics.date(process)
+        Await.seldom(this + " reports the shifted time", PATIENCE, () -> ScrapedMetrics.date(process)
                 .filter(date ->
                         Duration.between(Instant.now().plus(by), date).abs().compareTo(Duration.ofMinutes(1)) < 0));
         faults.saw(FaultCounters.Kind.CLOCK_JUMP);
     }
 
-    /** The last log lines if the member ended by itself; empty if it did not, and at every later call. */
+    /** The last log lines if the member exited unexpectedly; empty if it did not, and on every later call. */
     Optional<String> unexpectedEnd() {
         return ends.unexpected(process);
     }
@@ -217,30 +217,33 @@ public final class ClusterMember implements ServerEndpoint {
         return process.log().tail(howMany);
     }
 
-    /** Starts the ended member again, and returns once it serves. */
+    /** Restarts the stopped member, and returns once it serves. */
     public void restart() {
         launch();
         awaitReady();
     }
 
-    /** Starts the ended member with another build on the same data, and returns once it serves. */
+    /** Restarts the stopped member with another build on the same data, and returns once it serves. */
     public void restartAs(ServerUnderTest build) {
         launch(config().as(build));
         awaitReady();
     }
 
-    /** Starts the member with an earlier build, which must refuse because the cluster has a newer version. */
+    /**
+     * Starts the member with the previous build, which must exit because the cluster has a newer version. Then restores
+     * the current build.
+     */
     public void refusesToGoBack() {
         ServerUnderTest present = config().target();
         launch(config().as(ServerUnderTest.EARLIER_ACTD));
         ends.areAwaited();
-        // The earlier build has no AOT cache, so its start may take longer than an exit is given.
+        // The previous build has no AOT cache, so its startup may take longer than the timeout for an exit.
         if (process.awaitReadyOrExit()) throw new AssertionError(this + " serves on the data of a later version");
         endsTelling(DOWNGRADE);
         restartAs(present);
     }
 
-    /** Starts the ended member again without waiting. */
+    /** Restarts the stopped member without waiting. */
     public void launch() {
         ends.mayNotCome(process);
         process.relaunch();
@@ -251,7 +254,7 @@ public final class ClusterMember implements ServerEndpoint {
         process.awaitReady();
     }
 
-    /** Deletes all data of the member, which must not run. */
+    /** Deletes all data of the member, which must be down. */
     public void wipe() {
         if (process.isAlive()) {
             throw new IllegalStateException(name() + " still runs");
@@ -265,7 +268,7 @@ public final class ClusterMember implements ServerEndpoint {
     /**
      * Kills the member, gives it an empty disk, and starts it with its unchanged command line.
      *
-     * @return the time from this start until it votes again, without the transfer of the store
+     * @return the time from this start until it is a voter again, excluding the snapshot transfer
      */
     public Duration loseDisk() {
         kill();
@@ -310,7 +313,7 @@ public final class ClusterMember implements ServerEndpoint {
         return paused;
     }
 
-    /** The member's own status, if it answers soon. */
+    /** The member's status, if it responds in time. */
     public Optional<StatusResponse> status() {
         if (!isAlive() || paused) {
             return Optional.empty();
@@ -324,20 +327,20 @@ public final class ClusterMember implements ServerEndpoint {
         }
     }
 
-    /** The id of the member, as soon as it answers. */
+    /** The member's ID, as soon as it responds. */
     public long id() {
         if (id == 0) {
-            Await.seldom(name() + " tells its id", PATIENCE, this::status);
+            Await.seldom(name() + " reports its ID", PATIENCE, this::status);
         }
         return id;
     }
 
-    /** The value of a key, if a linearizable read is answered soon. */
+    /** The value of a key, if a linearizable read succeeds in time. */
     public Optional<String> read(String key) {
         return read(key, false);
     }
 
-    /** Whether the member's own store has this pair. */
+    /** Whether the member's local store has this value for the key. */
     public boolean holds(String key, String value) {
         return isAlive() && read(key, true).equals(Optional.of(value));
     }
@@ -356,7 +359,7 @@ public final class ClusterMember implements ServerEndpoint {
         }
     }
 
-    /** Puts one pair. */
+    /** Puts a key. */
     public void put(String key, String value) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))

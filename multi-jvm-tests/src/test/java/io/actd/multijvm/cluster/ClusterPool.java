@@ -3,7 +3,7 @@ package io.actd.multijvm.cluster;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Keeps the processes of the last story for the next one. They end with the test run. */
+/** Keeps the processes of the last fault test for the next one. They are killed at the end of the test run. */
 final class ClusterPool implements AutoCloseable {
     private static @Nullable ClusterProcesses held; // guarded by the class
 

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The processes of a cluster, the network between them, and the recorded answers of their clients.
+ * The processes of a cluster, the network between them, and the recorded history of their clients.
  *
- * <p>Starting three JVMs takes longer than most fault stories. So stories with the usual settings run one after another on
- * the same processes until a story fails. Each begins with the data that the previous story left, and its recorded history
- * begins with the first story.
+ * <p>Starting three JVMs takes longer than most fault tests. Tests with the default settings therefore reuse the same
+ * processes until one fails. Each test starts with the data that the previous one left, and its recorded history starts
+ * with the first test.
  */
 final class ClusterProcesses implements AutoCloseable {
-    private static final String TOKEN = "stories";
+    private static final String TOKEN = "faults";
     private static final String PROGRESS = "--experimental-watch-progress-notify-interval=500ms";
     private static final String EXISTING = "existing";
 
@@ -39,14 +39,14 @@ final class ClusterProcesses implements AutoCloseable {
     private @Nullable NetworkNamespaces cables;
 
     /**
-     * The settings of a story's cluster.
+     * The settings of a fault test's cluster.
      *
-     * @param program the program that members run at first
-     * @param diskMebibytes size of a small disk for each member; 0 for the machine's disk
-     * @param holding the data on the small disk
+     * @param program the server that the members run initially
+     * @param diskMebibytes the size of each member's small disk; 0 for the host's disk
+     * @param holding what is stored on the small disk
      * @param forgetful whether each member has a disk that loses unsynced data in a power failure
-     * @param ownClock name of the member with its own wall clock; empty for none
-     * @param alone whether the story shares the processes with no other story
+     * @param ownClock the name of the member with a fake wall clock; empty for none
+     * @param alone whether the test shares its processes with no other test
      */
     record Settings(
             int size,
@@ -72,11 +72,11 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** How members reach each other. */
     enum Wiring {
-        /** Directly, as on one machine: no link can be cut. */
+        /** Directly: no link can be partitioned. */
         DIRECT,
-        /** Through proxies, which can cut each link between two members. */
+        /** Through proxies, which can partition each link between two members. */
         PROXIES,
-        /** As on separate machines, each with a cable that can be pulled. */
+        /** Through network namespaces, as on separate hosts that can be unplugged. */
         CABLES
     }
 
@@ -84,7 +84,9 @@ final class ClusterProcesses implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Returns the processes of the previous story if the settings allow it, or else a new ensemble without processes. */
+    /**
+     * Returns the processes of the previous test if the settings allow it, or else a new instance without processes.
+     */
     static ClusterProcesses of(Settings settings) {
         ClusterProcesses spare = ClusterPool.take();
         if (spare != null && settings.equals(Settings.USUAL)) {
@@ -96,7 +98,7 @@ final class ClusterProcesses implements AutoCloseable {
         return new ClusterProcesses(settings);
     }
 
-    /** Keeps the processes for the next story if they have the usual settings; ends them if not. */
+    /** Keeps the processes for the next test if they have the default settings; kills them otherwise. */
     void giveBack(ExtensionContext context) {
         if (settings.equals(Settings.USUAL)) {
             ClusterPool.keep(this, context);
@@ -147,10 +149,10 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    /** The cables between members; only for {@link Wiring#CABLES}. */
+    /** The members' network namespaces; only for {@link Wiring#CABLES}. */
     NetworkNamespaces cables() {
         if (settings.wiring() != Wiring.CABLES) {
-            throw new IllegalStateException("not started on cables");
+            throw new IllegalStateException("not started in network namespaces");
         }
         if (cables == null) {
             cables = NetworkNamespaces.lay();

@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The longest time for which a fault may interrupt the cluster, for example without a write.
+ * The longest time for which a fault may interrupt the cluster, for example without a successful write.
  *
- * <p>Other work on the machine may delay a round. So the longest pause right before the fault is subtracted, and the best of
- * several rounds counts. A short test run only measures; a soak fails if no round keeps the bound.
+ * <p>Other load on the host may delay a round, so the longest gap right before the fault is subtracted, and the best of
+ * several rounds counts. A short test run only measures; a soak run fails if no round meets the limit.
  */
 public final class DowntimeLimit {
     private static final int ROUNDS = 3;
@@ -43,22 +43,24 @@ public final class DowntimeLimit {
         return new DowntimeLimit("without a write", bound);
     }
 
-    /** Another member must lead within this time. */
+    /** Another member must become leader within this time. */
     public static DowntimeLimit leadershipMovesWithin(Duration bound) {
         return new DowntimeLimit("until another leads", bound);
     }
 
-    /** A member that lost its disk must vote again within this time after its start. */
+    /** A member that lost its disk must be a voter again within this time after its start. */
     public static DowntimeLimit votesWithin(Duration bound) {
         return new DowntimeLimit("until it votes", bound);
     }
 
-    /** Whether to play another round after this many: no round has kept the bound yet, and some are left. */
+    /** Whether to run another round after this many: none has met the limit yet, and rounds are left. */
     public boolean wantsMoreThan(int played) {
         return played < ROUNDS && !isKept();
     }
 
-    /** Injects the fault under a load that has a probe, measures the pause, and returns once writes go on. */
+    /**
+     * Injects the fault under a load that has a probe, measures the downtime, and returns once writes succeed again.
+     */
     public void measure(Load load, Runnable fault) {
         long before = System.nanoTime();
         load.goOn(UNDISTURBED);
@@ -74,7 +76,7 @@ public final class DowntimeLimit {
         rounds.add(new Round(Duration.ZERO, time));
     }
 
-    /** Prints the measured times, and fails in a soak if no round kept the bound. */
+    /** Prints the measured times, and fails in a soak run if no round met the limit. */
     public void check() {
         String measured = rounds.stream().map(Round::toString).collect(Collectors.joining(", "));
         String wanted = "at most %d ms %s".formatted(bound.toMillis(), what);

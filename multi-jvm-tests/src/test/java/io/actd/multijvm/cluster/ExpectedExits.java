@@ -3,29 +3,29 @@ package io.actd.multijvm.cluster;
 import io.actd.multijvm.server.ServerProcess;
 import java.util.Optional;
 
-/** Whether a member was meant to end. A test fails if a member ends by itself, because no test injected that fault. */
+/** Tracks whether a member is expected to exit. A test fails if a member exits without an injected fault. */
 final class ExpectedExits {
     static final int TERMINATED = 128 + 15; // spec OP-62
     private static final int LAST_LINES = 20;
 
     private boolean onPurpose;
 
-    /** The test is about to end the process: from now on it may end. Fails if it has ended already. */
+    /** Allows the process to exit, because the test is about to stop it. Fails if it has already exited. */
     void mayCome(ServerProcess process) {
         if (!process.isAlive()) {
-            throw new AssertionError(told(process, process.awaitExit(), "before it was to end"));
+            throw new AssertionError(told(process, process.awaitExit(), "before the test stopped it"));
         }
         onPurpose = true;
     }
 
-    /** The process has ended with this status. Fails if the test expected another. */
+    /** Fails if the process exited with another status than expected. */
     void came(ServerProcess process, int status, int expected) {
         if (status != expected) {
-            throw new AssertionError(told(process, status, "and not as it was told to"));
+            throw new AssertionError(told(process, status, "instead of the expected status"));
         }
     }
 
-    /** From now on the process must run. Fails if it has ended by itself before. */
+    /** Requires the process to run from now on. Fails if it has exited unexpectedly before. */
     void mayNotCome(ServerProcess process) {
         unexpected(process).ifPresent(told -> {
             throw new AssertionError(told);
@@ -33,22 +33,22 @@ final class ExpectedExits {
         onPurpose = false;
     }
 
-    /** The last log lines of a process that ended by itself; empty if it did not, and at every later call. */
+    /** The last log lines of a process that exited unexpectedly; empty if it did not, and on every later call. */
     Optional<String> unexpected(ServerProcess process) {
         if (process.isAlive() || onPurpose) {
             return Optional.empty();
         }
         onPurpose = true;
-        return Optional.of(told(process, process.awaitExit(), "by itself"));
+        return Optional.of(told(process, process.awaitExit(), "unexpectedly"));
     }
 
-    /** The process may end at any time; the caller checks that it does, and why. */
+    /** Allows the process to exit at any time; the caller checks that it does, and why. */
     void areAwaited() {
         onPurpose = true;
     }
 
     private static String told(ServerProcess process, int status, String how) {
         String end = process.log().tail(LAST_LINES);
-        return "%s ended with status %d %s:\n%s".formatted(process.config().name(), status, how, end);
+        return "%s exited with status %d %s:\n%s".formatted(process.config().name(), status, how, end);
     }
 }

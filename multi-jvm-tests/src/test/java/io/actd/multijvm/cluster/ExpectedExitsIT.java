@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests {@link ExpectedExits}: fault stories rely on it to tell killed members from members that ended by themselves. */
+/** Tests {@link ExpectedExits}, on which fault tests rely to distinguish killed members from crashed ones. */
 @Tag("soak")
 class ExpectedExitsIT {
     @RegisterExtension
@@ -25,7 +25,7 @@ class ExpectedExitsIT {
         server.kill9();
         String told =
                 assertThrows(AssertionError.class, () -> ends.mayCome(server)).getMessage();
-        assertTrue(told.startsWith("default ended with status 137 before it was to end:\n{"), told);
+        assertTrue(told.startsWith("default exited with status 137 before the test stopped it:\n{"), told);
         assertThrows(AssertionError.class, () -> ends.mayNotCome(server));
     }
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A wrong wall clock for one process, by Debian's libfaketime. Its monotonic clock stays correct.
+ * Shifts the wall clock of one process with libfaketime. Its monotonic clock stays correct.
  *
- * @param offset the file from which the process reads how far its clock is off
+ * @param offset the file from which the process reads its clock offset
  */
 record FakeTime(Path offset) {
     private static final Path LIBRARIES = Path.of("/usr/lib");

@@ -22,23 +22,23 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The cluster of a fault story, with methods for each fault.
+ * The cluster of a fault test, with a method for each fault.
  *
- * <p>After a story that has not failed, this class heals all links, starts or resumes every member and ends the clients. Then
- * it checks that each member serves, that the answers of the clients break no promise, and that all members have the hash
- * of the history that the clients saw. After a failure it kills every process.
+ * <p>After a test that has not failed, this extension heals all links, starts or resumes every member and stops the
+ * clients. It then checks that each member serves, that the clients' history violates no guarantee, and that all
+ * members have the hash of that history. After a failure it kills every process.
  */
 public final class FaultCluster implements AfterTestExecutionCallback, AfterEachCallback, AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Duration> PAUSES =
             Stream.of(5, 30, 1, 15).map(Duration::ofSeconds).toList();
-    /** Concurrent requests at each member, in addition to the clients that wait for each answer. */
-    private static final int IN_FLIGHT = Integer.getInteger("stories.flight", 8);
+    /** Concurrent requests at each member, in addition to the clients that wait for each response. */
+    private static final int IN_FLIGHT = Integer.getInteger("faults.flight", 8);
 
     private static final int TRIES = 3;
-    private static final int SCALE = Integer.getInteger("stories.scale", 1);
-    private static final boolean KEEP_LOGS = Boolean.getBoolean("stories.logs");
-    static final long SEED = Long.getLong("stories.seed", 1);
+    private static final int SCALE = Integer.getInteger("faults.scale", 1);
+    private static final boolean KEEP_LOGS = Boolean.getBoolean("faults.logs");
+    static final long SEED = Long.getLong("faults.seed", 1);
 
     private ServerUnderTest program = ServerUnderTest.underTest();
     private int diskMebibytes;
@@ -50,39 +50,39 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     private @Nullable ClusterProcesses ensemble;
     private @Nullable Load load;
 
-    /** Lets members reach each other directly, for measurements: no link can be cut. */
+    /** Connects the members directly, for measurements: no link can be partitioned. */
     public FaultCluster direct() {
         wiring = ClusterProcesses.Wiring.DIRECT;
         return this;
     }
 
-    /** Starts members with the earlier build, which {@link ClusterMember#restartAs} can upgrade. */
+    /** Starts members with the previous build, which {@link ClusterMember#restartAs} can upgrade. */
     public FaultCluster ofAnEarlierBuild() {
         program = ServerUnderTest.EARLIER_ACTD;
-        program.command(); // skips the story if that build is not available
+        program.command(); // skips the test if that build is not available
         return this;
     }
 
-    /** Shares the processes with no other story: for stories that write much. */
+    /** Shares the processes with no other test; for tests that write a lot. */
     public FaultCluster alone() {
         alone = true;
         return this;
     }
 
-    /** Gives this member a wall clock of its own. That makes the member slower. */
+    /** Gives this member a fake wall clock, which makes it slower. */
     public FaultCluster withClockOfItsOwn(String member) {
         Assumptions.assumeTrue(FakeTime.isPossible(), "libfaketime is not installed");
         ownClock = member;
         return this;
     }
 
-    /** Skips the story if {@link #losePackets} is not possible here. */
+    /** Skips the test if {@link #losePackets} is not possible here. */
     public FaultCluster onANetworkThatMayLosePackets() {
         Assumptions.assumeTrue(PacketLoss.isPossible(), "only root with nftables can lose packets");
         return this;
     }
 
-    /** Gives each member its own network stack and cable, for {@link #pullCable}. */
+    /** Gives each member its own network namespace, for {@link #pullCable}. */
     public FaultCluster onCables() {
         Assumptions.assumeTrue(NetworkNamespaces.isPossible(), "only root with iproute2 can have network namespaces");
         wiring = ClusterProcesses.Wiring.CABLES;
@@ -99,7 +99,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     /** Gives each member a disk that loses unsynced data in a power failure, for {@link ClusterMember#losePower}. */
     public FaultCluster onDisksThatForget() {
-        Assumptions.assumeTrue(PowerLossDisk.isPossible(), "only root with loop devices can have disks that forget");
+        Assumptions.assumeTrue(PowerLossDisk.isPossible(), "only root with loop devices can mount power-loss disks");
         forgetful = true;
         return this;
     }
@@ -119,7 +119,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         return ensemble;
     }
 
-    /** Starts the usual clients, and returns once their writes succeed. */
+    /** Starts the default clients, and returns once their writes succeed. */
     public Load load() {
         Load started = Load.start(members(), ensemble().recording(), SEED);
         load = started;
@@ -130,17 +130,17 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         return started.awaitWrites(100);
     }
 
-    /** The number of repetitions in a story: {@code n} × {@code -Dstories.scale}. */
+    /** The number of repetitions in a test: {@code n} × {@code -Dfaults.scale}. */
     public static int times(int n) {
         return n * SCALE;
     }
 
-    /** The length of the pause in this round of a story: first five seconds, in later rounds one to thirty. */
+    /** The length of the pause in this round of a test: first five seconds, in later rounds one to thirty. */
     public static Duration pause(int round) {
         return PAUSES.get(round % PAUSES.size());
     }
 
-    /** The seed of the clients' random requests: {@code -Dstories.seed}. */
+    /** The seed of the clients' random requests: {@code -Dfaults.seed}. */
     public static long seed() {
         return SEED;
     }
@@ -175,8 +175,8 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     }
 
     /**
-     * Whether the leader and its term stay the same while the steps run. Tries several times, because a stalled machine also
-     * causes elections.
+     * Whether the leader and its term stay the same while the steps run. Tries several times, because a stalled host
+     * also causes elections.
      */
     public boolean leadsOn(ClusterMember leader, Runnable meanwhile) {
         for (int i = 0; i < TRIES; i++) {
@@ -190,12 +190,12 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         return false;
     }
 
-    /** Waits until a member other than this one leads. */
+    /** Waits until another member is the leader. */
     public void awaitOtherLeader(ClusterMember than) {
         Await.seldom("another leader than " + than, PATIENCE, () -> findLeader().filter(leader -> leader != than));
     }
 
-    /** The members that run and do not lead. */
+    /** The running members other than the leader. */
     public List<ClusterMember> followers() {
         ClusterMember leader = leader();
         return members().stream()
@@ -203,18 +203,18 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
                 .toList();
     }
 
-    /** Cuts these members off from the others, both ways. */
+    /** Partitions these members from the rest, in both directions. */
     public void partition(ClusterMember... minority) {
         List<String> names = names(minority);
         cut((from, to) -> names.contains(from) != names.contains(to));
     }
 
-    /** The member receives nothing from the others, but they receive all it sends. */
+    /** The member receives nothing from its peers, but they receive all it sends. */
     public void isolateInbound(ClusterMember member) {
         cut((from, to) -> to.equals(member.name()));
     }
 
-    /** The others receive nothing from the member, but it receives all they send. */
+    /** The peers receive nothing from the member, but it receives all they send. */
     public void isolateOutbound(ClusterMember member) {
         cut((from, to) -> from.equals(member.name()));
     }
@@ -227,7 +227,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     private void cut(BiPredicate<String, String> which) {
         ensemble().network().cut(names(members().toArray(ClusterMember[]::new)), which);
-        Await.until("the cut is felt", PATIENCE, ensemble().network()::felt);
+        Await.until("the partition holds back data", PATIENCE, ensemble().network()::felt);
         saw(FaultCounters.Kind.CUT);
     }
 
@@ -235,26 +235,26 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         ensemble().faults().saw(kind);
     }
 
-    /** Cuts these members off and heals the links again, repeatedly. */
+    /** Partitions these members and heals the links again, repeatedly. */
     public void flap(int times, Duration each, ClusterMember... minority) {
         for (int i = 0; i < times; i++) {
             partition(minority);
             long until = System.nanoTime() + each.toNanos();
-            Await.until("the cut lasts", PATIENCE, () -> System.nanoTime() >= until);
+            Await.until("the partition lasts", PATIENCE, () -> System.nanoTime() >= until);
             heal();
         }
     }
 
-    /** Pulls the member's cable: all packets from and to it are lost, also those of clients, without any error. */
+    /** Unplugs the member: all packets from and to it are silently dropped, including those of clients. */
     public void pullCable(ClusterMember member) {
         Await.seldom(member + " is there", PATIENCE, member::status);
         ensemble().cables().pull(member.name());
-        Await.seldom(member + " is not heard", PATIENCE, () -> Optional.of(member)
+        Await.seldom(member + " is unreachable", PATIENCE, () -> Optional.of(member)
                 .filter(silent -> silent.status().isEmpty()));
         saw(FaultCounters.Kind.CUT);
     }
 
-    /** Begins to lose this percentage of packets between members, and returns once some are lost. */
+    /** Starts dropping this percentage of packets between members, and returns once some were dropped. */
     public void losePackets(int percent) {
         PacketLoss loss = ensemble()
                 .network()
@@ -267,7 +267,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         saw(FaultCounters.Kind.PACKETS_LOST);
     }
 
-    /** Heals every link, delivers the data held back, plugs in every cable, and ends packet loss. */
+    /** Heals every link, delivers the data held back, reconnects unplugged members, and stops packet loss. */
     public void heal() {
         ensemble().heal();
     }
@@ -326,7 +326,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         down.forEach(ClusterMember::awaitReady);
     }
 
-    /** Moves leadership to this member, and returns once it leads. */
+    /** Transfers leadership to this member, and returns once it is the leader. */
     public void moveLeader(ClusterMember to) {
         if (leader() == to) {
             return;

@@ -8,7 +8,10 @@ import java.util.Optional;
 
 /** A leader and its term, as members report them. */
 public record LeaderTerm(ClusterMember leader, long term) {
-    /** The leader and term that at least this many members report; empty if there is none or the leader does not answer. */
+    /**
+     * The leader and term that at least this many members report; empty if there is none or the leader does not
+     * respond.
+     */
     static Optional<LeaderTerm> told(List<ClusterMember> members, int howMany) {
         Map<String, Integer> votes = new HashMap<>();
         List<StatusResponse> statuses = members.stream()

@@ -4,16 +4,16 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One direction between two members, which is open or cut.
+ * One direction between two members, which is open or blocked.
  *
- * <p>A cut link holds data back, as when a network loses every packet and TCP sends them again. The data arrives once the
- * link is healed. A sender that goes on sending blocks when its buffers are full.
+ * <p>A blocked link holds data back, as when a network drops every packet and TCP retransmits. The data arrives once
+ * the link is healed. A sender that keeps sending blocks when its buffers are full.
  */
 final class Link {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition opened = lock.newCondition();
     private boolean cut; // guarded by lock
-    private boolean heldBack; // guarded by lock; since the cut
+    private boolean heldBack; // guarded by lock; since the link was blocked
 
     void cut() {
         lock.lock();
@@ -46,7 +46,7 @@ final class Link {
         }
     }
 
-    /** Whether the link has held back data since it was cut. */
+    /** Whether the link has held back data since it was blocked. */
     boolean hasHeldBack() {
         lock.lock();
         try {

@@ -12,14 +12,14 @@ final class Network implements AutoCloseable {
     private record Ends(String from, String to) {}
 
     private final Map<Ends, Link> links = new ConcurrentHashMap<>();
-    private final List<Ends> cut = new ArrayList<>(); // in the order they were cut
+    private final List<Ends> cut = new ArrayList<>(); // in the order they were blocked
     private @Nullable PacketLoss loss;
 
     Link link(String from, String to) {
         return links.computeIfAbsent(new Ends(from, to), ends -> new Link());
     }
 
-    /** Cuts every link between these members for which the predicate (from, to) holds. */
+    /** Blocks every link between these members for which the predicate (from, to) holds. */
     void cut(List<String> members, BiPredicate<String, String> which) {
         for (String from : members) {
             for (String to : members) {
@@ -31,19 +31,19 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** Whether every cut link has held back data: a cut counts as a fault only if members noticed it. */
+    /** Whether every blocked link has held back data. A partition counts as a fault only if it affected the members. */
     boolean felt() {
         return cut.stream().allMatch(ends -> link(ends.from(), ends.to()).hasHeldBack());
     }
 
-    /** Begins to lose this percentage of packets to and from these ports. */
+    /** Starts dropping this percentage of packets to and from these ports. */
     PacketLoss lose(int percent, List<Integer> ports) {
         PacketLoss begun = PacketLoss.of(percent, ports);
         loss = begun;
         return begun;
     }
 
-    /** Opens all links, delivers the data they held back, and ends packet loss. */
+    /** Opens all links, delivers the data they held back, and stops packet loss. */
     void heal() {
         if (loss != null) {
             loss.close();

@@ -8,18 +8,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Gives each member its own network, as on a separate machine: a network namespace with a cable (a pair of virtual Ethernet
- * devices) to a switch (a bridge), which clients use, too. When a cable is pulled, packets are lost without any error. Only
- * root can create the namespaces.
+ * Gives each member its own network stack, as on a separate host: a network namespace with a veth pair to a bridge,
+ * which clients use too. When a veth link is down, packets are dropped silently. Only root can create the namespaces.
  *
- * <p>The addresses are from the range reserved for network tests (RFC 2544) and are not reachable from other machines.
+ * <p>The addresses are from the range reserved for network tests (RFC 2544) and are not reachable from other hosts.
  */
 final class NetworkNamespaces implements AutoCloseable {
     private static final String OURS = "actd-";
 
     private final String bridge = OURS + ProcessHandle.current().pid();
     private final String subnet = "198.18." + ProcessHandle.current().pid() % 256 + ".";
-    private final Map<String, Integer> places = new HashMap<>(); // number of each member's cable
+    private final Map<String, Integer> places = new HashMap<>(); // the number of each member's veth pair
 
     private NetworkNamespaces() {}
 
@@ -33,7 +32,7 @@ final class NetworkNamespaces implements AutoCloseable {
         return possible;
     }
 
-    /** Creates the switch and connects this process to it. */
+    /** Creates the bridge and connects this process to it. */
     static NetworkNamespaces lay() {
         removeWhatTheDeadLeft();
         NetworkNamespaces cables = new NetworkNamespaces();
@@ -43,7 +42,7 @@ final class NetworkNamespaces implements AutoCloseable {
         return cables;
     }
 
-    /** The same server in its own network namespace, connected to the switch. */
+    /** The same server in its own network namespace, connected to the bridge. */
     ServerConfig connect(ServerConfig config) {
         int place = places.size() + 1;
         places.put(config.name(), place);
@@ -63,7 +62,7 @@ final class NetworkNamespaces implements AutoCloseable {
         must("link set " + cable(places.get(member)) + " down");
     }
 
-    /** Plugs in all cables. */
+    /** Brings all veth links up. */
     void plugIn() {
         places.values().forEach(place -> must("link set " + cable(place) + " up"));
     }
@@ -74,11 +73,11 @@ final class NetworkNamespaces implements AutoCloseable {
 
     @Override
     public void close() {
-        places.values().forEach(place -> must("netns del " + bridge + "-" + place)); // this removes the cable, too
+        places.values().forEach(place -> must("netns del " + bridge + "-" + place)); // this also removes the veth pair
         must("link del " + bridge);
     }
 
-    /** Removes the namespaces and switches that killed test runs left behind. */
+    /** Removes the namespaces and bridges that killed test runs left behind. */
     private static void removeWhatTheDeadLeft() {
         names("netns list").filter(NetworkNamespaces::isOfTheDead).forEach(namespace -> must("netns del " + namespace));
         names("-brief link show type bridge")

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A network that loses packets, by Debian's nftables. The kernel drops some packets from and to certain ports of this
- * machine, and TCP must send them again. Only root can do this.
+ * Injects packet loss with nftables. The kernel drops some packets from and to certain local ports, and TCP must
+ * retransmit them. Only root can do this.
  */
 final class PacketLoss implements AutoCloseable {
     private static final String TABLE = "actd_" + ProcessHandle.current().pid();
@@ -23,7 +23,7 @@ final class PacketLoss implements AutoCloseable {
         return nft("list ruleset").exitCode() == 0;
     }
 
-    /** Begins to lose this percentage of packets. */
+    /** Starts dropping this percentage of packets. */
     static PacketLoss of(int percent, List<Integer> ports) {
         String rules = List.of("dport", "sport").stream()
                 .map(end -> String.format(

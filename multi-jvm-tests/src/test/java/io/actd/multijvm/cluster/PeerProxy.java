@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * A proxy for the peer port of one member. It listens on the port that the member advertises, and passes bytes on while the
- * link between the two members is open.
+ * A proxy for the peer port of one member. It listens on the port that the member advertises, and forwards bytes while
+ * the link between the two members is open.
  *
- * <p>It refuses a connection if it cannot find out which member opened it, because such a connection would bypass every cut.
- * A member then connects again. Threads are virtual and end with the connection.
+ * <p>It closes a connection if it cannot determine which member opened it, because such a connection would bypass every
+ * partition. The member then reconnects. Each connection runs on virtual threads.
  */
 final class PeerProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;

@@ -68,11 +68,11 @@ class PeerProxyTest {
                 assertEquals(1, heard.getInputStream().read());
                 network.cut(List.of("m1", "m2"), (from, to) -> true);
                 m1.getOutputStream().write(2);
-                Await.until("one way is felt", TIMEOUT, () -> network.link("m1", "m2")
+                Await.until("one direction holds back data", TIMEOUT, () -> network.link("m1", "m2")
                         .hasHeldBack());
                 assertFalse(network.felt());
                 heard.getOutputStream().write(3);
-                Await.until("both ways are felt", TIMEOUT, network::felt);
+                Await.until("both directions hold back data", TIMEOUT, network::felt);
                 assertEquals(0, heard.getInputStream().available());
                 network.heal();
                 assertEquals(2, heard.getInputStream().read());

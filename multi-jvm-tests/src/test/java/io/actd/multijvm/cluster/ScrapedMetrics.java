@@ -16,24 +16,24 @@ import java.util.Optional;
 /**
  * The metrics page of a member.
  *
- * @param text the page, empty if the member does not answer
+ * @param text the page; empty if the member does not respond
  */
 public record ScrapedMetrics(String text) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** The present metrics. */
+    /** Scrapes the current metrics. */
     public static ScrapedMetrics of(ServerProcess process) {
         return new ScrapedMetrics(page(process).map(HttpResponse::body).orElse(""));
     }
 
-    /** The metrics as soon as the member answers. */
+    /** Scrapes the metrics as soon as the member responds. */
     public static ScrapedMetrics await(ServerProcess process, Duration timeout) {
-        String name = "figures of " + process.config().name();
+        String name = "metrics of " + process.config().name();
         return Await.seldom(name, timeout, () -> Optional.of(of(process))
                 .filter(page -> !page.text().isEmpty()));
     }
 
-    /** The time in the date header of the member's answers, if it answers. */
+    /** The time in the Date header of the member's response, if it responds. */
     static Optional<Instant> date(ServerProcess process) {
         return page(process)
                 .flatMap(answer -> answer.headers().firstValue("date"))

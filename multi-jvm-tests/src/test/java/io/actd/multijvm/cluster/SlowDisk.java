@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Makes the syncs of a member's log slow while a file exists, by a failpoint of actd.
+ * Slows down a member's WAL syncs through a failpoint, while a trigger file exists.
  *
- * @param mark the file
+ * @param mark the trigger file
  */
 record SlowDisk(Path mark) {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -26,7 +26,7 @@ record SlowDisk(Path mark) {
         return FailpointSchedule.environment("wal-in-sync=sleep(" + sync.toMillis() + ")@" + mark);
     }
 
-    /** Makes syncs slow, and returns once a sync has taken long. */
+    /** Makes syncs slow, and returns once a slow sync has been observed. */
     void begin(ServerProcess process) {
         ScrapedMetrics before = ScrapedMetrics.await(process, PATIENCE);
         try {
@@ -34,7 +34,7 @@ record SlowDisk(Path mark) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Await.seldom(process.config().name() + " feels its slow disk", PATIENCE, () -> ScrapedMetrics.of(process)
+        Await.seldom(process.config().name() + " reports slow syncs", PATIENCE, () -> ScrapedMetrics.of(process)
                 .meanSince(before, SYNCS)
                 .filter(seconds -> seconds > LONG_SYNC_SECONDS));
     }

@@ -97,7 +97,7 @@ public final class Differential {
         try {
             return play(step);
         } catch (RuntimeException | AssertionError e) {
-            return Optional.of("  no answer: " + e);
+            return Optional.of("  no response: " + e);
         }
     }
 
@@ -200,7 +200,10 @@ public final class Differential {
                 .toList();
     }
 
-    /** Checks that an answer does not split a revision, and that its header is not older than its events (spec W-15, W-16). */
+    /**
+     * Checks that a response does not split a revision, and that its header is not older than its events (spec W-15,
+     * W-16).
+     */
     private Optional<String> splitRevision(Step.WatcherId watcher) {
         long last = 0;
         for (WatchResponse answer : actd.answers(watcher)) {
@@ -223,7 +226,7 @@ public final class Differential {
         String failing = earlier.remove(earlier.size() - 1);
         return "seed " + seed + " differs at step " + step + " (store at " + store.revision() + ", compacted "
                 + store.compacted() + ")\n  " + failing + "\n" + difference + "\n  before:\n    "
-                + String.join("\n    ", earlier) + "\n  replay: multi-jvm-tests/differential --seed " + seed
+                + String.join("\n    ", earlier) + "\n  replay: multi-jvm-tests/scripts/differential-test --seed " + seed
                 + " --ops " + (step + 1);
     }
 }

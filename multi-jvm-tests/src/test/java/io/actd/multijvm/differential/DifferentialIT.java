@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** etcd and actd give the same answers. For a long run use {@code multi-jvm-tests/differential}. */
+/** etcd and actd return the same responses. For a long run use {@code multi-jvm-tests/scripts/differential-test}. */
 class DifferentialIT {
     private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
 

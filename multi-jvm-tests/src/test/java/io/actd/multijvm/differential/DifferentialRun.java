@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** A long comparison from the command line. */
 @Command(
-        name = "multi-jvm-tests/differential",
+        name = "multi-jvm-tests/scripts/differential-test",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {"Sends the same random requests to actd and etcd, and compares the responses."})
@@ -67,6 +67,6 @@ public final class DifferentialRun implements Callable<Integer> {
     private static String ending(String name, ServerProcess server) {
         return server.isAlive()
                 ? ""
-                : "  " + name + " has ended:\n" + server.log().tail(40);
+                : "  " + name + " has exited:\n" + server.log().tail(40);
     }
 }

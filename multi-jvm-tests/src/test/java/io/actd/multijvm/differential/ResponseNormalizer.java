@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Removes from answers all differences that the specification allows, so that they can be compared. */
+/** Removes from responses all differences that the specification allows, so that they can be compared. */
 final class ResponseNormalizer {
     private ResponseNormalizer() {}
 
@@ -64,7 +64,7 @@ final class ResponseNormalizer {
     private static TxnResponse txn(TxnRequest request, TxnResponse response) {
         List<RequestOp> ops = response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
         if (ops.size() != response.getResponsesCount()) {
-            return response; // this breaks spec TX-10, and the comparison will show it
+            return response; // this violates spec TX-10, and the comparison will show it
         }
         TxnResponse.Builder canonical = response.toBuilder();
         for (int i = 0; i < ops.size(); i++) {
@@ -98,7 +98,9 @@ final class ResponseNormalizer {
         return response.toBuilder().clearKvs().addAllKvs(pairs).build();
     }
 
-    /** Pairs with equal sort values may come in any order (spec RG-12), so a limit may also cut off any of them. */
+    /**
+     * Key-values with equal sort values may come in any order (spec RG-12), so a limit may also exclude any of them.
+     */
     private static void tieless(RangeRequest request, List<KeyValue> pairs) {
         boolean limited = request.getLimit() > 0;
         if (limited && request.getSortOrder() == SortOrder.NONE) {

@@ -33,7 +33,7 @@ final class ServerConnection implements AutoCloseable {
     private final List<WatchStream> streams = new ArrayList<>();
     private final WatchStream log;
     private final int[] created = new int[STREAMS];
-    private final int[] sorted = new int[STREAMS]; // number of answers of each stream that are in byWatcher
+    private final int[] sorted = new int[STREAMS]; // the number of responses of each stream that are in byWatcher
     private final Map<Step.WatcherId, List<WatchResponse>> byWatcher = new HashMap<>();
 
     ServerConnection(String endpoint) {
@@ -98,7 +98,7 @@ final class ServerConnection implements AutoCloseable {
 
     private static List<WatchResponse> awaitAnswers(
             DuplexStream<?, WatchResponse> stream, Predicate<WatchResponse> property, int howMany) {
-        return Await.value("watch answer", TIMEOUT, () -> {
+        return Await.value("watch response", TIMEOUT, () -> {
             List<WatchResponse> found =
                     stream.answers().stream().filter(property).toList();
             return found.size() >= howMany ? Optional.of(found) : Optional.empty();
@@ -128,7 +128,7 @@ final class ServerConnection implements AutoCloseable {
         });
     }
 
-    /** All answers for one watcher so far, without the answers to its create and cancel requests. */
+    /** All responses for one watcher so far, except the response to its create request. */
     List<WatchResponse> answers(Step.WatcherId watcher) {
         for (int stream = 0; stream < STREAMS; stream++) {
             List<WatchResponse> fresh = streams.get(stream).stream().answersFrom(sorted[stream]);

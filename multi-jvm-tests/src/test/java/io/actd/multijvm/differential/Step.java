@@ -15,7 +15,7 @@ sealed interface Step {
         }
     }
 
-    /** Opens a watch on one of the streams and reads the created answer. */
+    /** Opens a watch on one of the streams and reads the created response. */
     record OpenWatch(int stream, WatchCreateRequest request) implements Step {
         @Override
         public String toString() {
@@ -23,7 +23,7 @@ sealed interface Step {
         }
     }
 
-    /** Ends a watch that is open and reads the answer. */
+    /** Cancels an open watch and reads the response. */
     record CancelWatch(WatcherId watcher) implements Step {}
 
     /** Renews a lease once. */

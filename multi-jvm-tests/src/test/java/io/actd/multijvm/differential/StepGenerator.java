@@ -17,7 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.SplittableRandom;
 
-/** Makes random steps. The same seed and the same answers lead to the same steps. */
+/** Generates random steps. The same seed and the same responses lead to the same steps. */
 final class StepGenerator {
     private static final int MOST_WATCHERS = 12;
     private static final long LEASE_SECONDS = 100_000;
@@ -92,7 +92,7 @@ final class StepGenerator {
         }
     }
 
-    /** Grants leases with times to live around and beyond both limits (spec L-2). */
+    /** Grants leases with TTLs around and beyond both limits (spec L-2). */
     private void oddGrant() {
         switch (random.nextInt(3)) {
             case 0 -> planned.add(new Step.GrantAndRevoke(random.nextInt(-3, 4)));
@@ -178,7 +178,7 @@ final class StepGenerator {
                 .build();
     }
 
-    /** Never asks for the compacted revision itself, because etcd may answer with a hash that it kept (spec MT-15). */
+    /** Never requests the compacted revision itself, because etcd may respond with a cached hash (spec MT-15). */
     private HashKVRequest hash() {
         long revision =
                 switch (random.nextInt(4)) {

@@ -6,7 +6,7 @@ import io.grpc.Status;
 /** The result of a step at one server. */
 sealed interface StepResult {
 
-    /** An answer. */
+    /** A successful response. */
     record Answer(Message message) implements StepResult {
         @Override
         public String toString() {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The state of the store as far as the generator needs it for useful requests, learnt from etcd's answers. */
+/** The state of the store as far as the generator needs it for useful requests, derived from etcd's responses. */
 final class StoreView {
     /**
      * An opened watcher.
@@ -30,7 +30,7 @@ final class StoreView {
             return from < compactedAtOpening;
         }
 
-        /** The events of this log that it must get, without previous pairs. */
+        /** The events of this log that it must receive, without previous key-values. */
         List<Event> expected(List<Event> log) {
             ByteString start = request.getKey().isEmpty() ? KeyRange.ZERO : request.getKey(); // spec W-3
             return isDoomed()

@@ -1,4 +1,4 @@
-/** Sends the same random requests to etcd and actd and compares every answer. */
+/** Sends the same random requests to etcd and actd and compares every response. */
 @NullMarked
 package io.actd.multijvm.differential;
 

@@ -16,8 +16,8 @@ class AllPausedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // track record L1: when the members go on, the leader's time and that of
-    // every lease is over, but no member knows it yet
+    // track record L1: when the members resume, the election timeout and every lease TTL have elapsed, but no member
+    // knows it yet
     @Test
     void allStoppedAtOnce_nothingIsWritten_andTheyGoOnAsIfNothingHadBeen() {
         Load load = cluster.start(3).load();

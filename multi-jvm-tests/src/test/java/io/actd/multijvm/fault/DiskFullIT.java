@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 @Isolated
 class DiskFullIT {
-    /** MiB: less than the 56 that LevelDB keeps free and the 50 of the flood together. */
+    /** MiB: less than the 56 that LevelDB keeps free plus the 50 that the test writes. */
     private static final int SOON_FULL = 90;
 
     @RegisterExtension

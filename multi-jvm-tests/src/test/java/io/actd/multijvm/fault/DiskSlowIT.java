@@ -22,9 +22,8 @@ class DiskSlowIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // Until the leader hands over, only its own syncs and grants of leases are slow: it applies a grant after its own
-    // sync,
-    // which begins after the previous sync.
+    // Until the leader transfers leadership, only its own syncs and lease grants are slow: it applies a grant after its
+    // own sync, which starts after the previous sync.
     @Test
     void leaderWhoseSyncsTakeTwoSeconds_handsOver_holdsUpNobodyElse_andNoLeaseIsLost() {
         Load load = cluster.start(3).load();
@@ -35,7 +34,7 @@ class DiskSlowIT {
         double best = 0;
         for (int i = 0;
                 i < TRIES && (best < 0.25 || bound.wantsMoreThan(i));
-                i++) { // other work on this machine may also slow down a sample
+                i++) { // other load on this host may also slow down a sample
             best = Math.max(best, whileSlow(load, slow, bound));
         }
         // Clients that waited for a slow sync at each write would be a hundred times slower.

@@ -16,7 +16,7 @@ class FollowerInboundBlockedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // thesis §9.6 (pre-vote): however often the follower asks for votes, no term grows
+    // thesis §9.6 (pre-vote): however often the follower requests votes, the term does not increase
     @Test
     void nothingReachesAFollower_writesGoOn_andTheLeaderStays() {
         Load load = cluster.start(3).load();

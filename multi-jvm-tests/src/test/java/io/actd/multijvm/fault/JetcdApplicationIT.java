@@ -9,22 +9,22 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * A program uses jetcd to write, read, watch all keys and hold leases, beside the usual clients, while one member after
- * another is killed, restarted or replaced.
+ * An application uses jetcd to write, read, watch all keys and hold leases, alongside the default clients, while one
+ * member after another is killed, restarted or replaced.
  *
- * <p>When the story ends, {@link FaultCluster} checks the following:
+ * <p>After the test, {@link FaultCluster} checks the following:
  *
  * <ul>
- *   <li>No acknowledged write is lost: each acknowledged put of jetcd is in the log at its revision, and each of its reads
- *       shows all writes that were complete before it ({@code RevisionOrderChecker}).
- *   <li>The watch has no gaps and no duplicates: the server sends every event from the revision that jetcd asked for
- *       ({@code WatchChecker}), and jetcd delivers all events except those for which it never asked
- *       ({@code JetcdApplication.problems}).
- *   <li>Leases do not end early. They end at most an election timeout and a second late, counted from the last renewal or
- *       change of leader (spec L-6), without the time in which no client could write ({@code LeaseView.wrong},
- *       {@code LeaseView.late}, {@code Verdict}). The lease that jetcd keeps alive all the time exists at the end
- *       ({@code JetcdApplication.finish}).
- *   <li>All members have the same hash, which is that of the history that clients saw ({@code FaultCluster.wrongHashes}).
+ *   <li>No acknowledged write is lost: each acknowledged put of jetcd is in the log at its revision, and each of its
+ *     reads shows all writes that completed before it ({@code RevisionOrderChecker}).
+ *   <li>The watch has no gaps and no duplicates: the server sends every event from the revision that jetcd requested
+ *     ({@code WatchChecker}), and jetcd delivers all events except those that it never requested
+ *     ({@code JetcdApplication.problems}).
+ *   <li>Leases do not expire early. They expire at most an election timeout and a second late, counted from the last
+ *     renewal or leader change (spec L-6) and excluding the time in which no client could write ({@code LeaseChecker},
+ *     {@code LeaseExpiryChecker}). The lease that jetcd keeps alive throughout still exists at the end
+ *     ({@code JetcdApplication.finish}).
+ *   <li>All members have the hash of the history that the clients saw ({@code FaultCluster.wrongHashes}).
  * </ul>
  */
 @Isolated

@@ -18,7 +18,8 @@ class LeaderInboundBlockedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // one-way cut; thesis §6.2: the leader must step down by itself, because the others still receive its heartbeats
+    // one-way partition; thesis §6.2: the leader must step down by itself, because the followers still receive its
+    // heartbeats
     @Test
     void nothingReachesTheLeader_itGivesUp_andAnotherTakesOver() {
         Load load = cluster.start(3).load().probe();

@@ -18,7 +18,7 @@ class LeaderOutboundBlockedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // one-way cut: the leader receives messages, but the others receive none from it
+    // one-way partition: the leader receives messages, but the followers receive none from it
     @Test
     void nothingTheLeaderSaysArrives_anotherTakesOver() {
         Load load = cluster.start(3).load().probe();

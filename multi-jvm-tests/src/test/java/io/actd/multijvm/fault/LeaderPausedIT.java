@@ -16,7 +16,7 @@ class LeaderPausedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // track record R1, L1: the old leader answers no stale read and ends no lease
+    // track record R1, L1: the old leader serves no stale read and expires no lease
     @Test
     void stoppedForSeconds_anotherTakesOver_andNothingOldComesFromIt() {
         Load load = cluster.start(3).load();

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 class OverloadIT {
     private static final Duration OVERLOAD = Duration.ofSeconds(2);
     private static final int TIMES_THE_PEAK = 10;
-    /** The wanted ratio of the pace after an overload to the usual pace. Ends the rounds early. */
+    /** The target ratio of the throughput after an overload to the baseline. Reaching it stops the rounds early. */
     private static final double GOODPUT = 0.8;
-    /** The least ratio of the pace after an overload to the usual pace, even on a busy machine. */
+    /** The minimum ratio of the throughput after an overload to the baseline, even on a busy host. */
     private static final double LEAST_AFTER = 0.5;
 
     private static final int VALUE_BYTES = 100;
@@ -29,7 +29,7 @@ class OverloadIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // The pace during the overload is only printed, because the sender takes processor time from the members.
+    // The throughput during the overload is only printed, because the sender takes CPU time from the members.
     @Test
     void tenTimesWhatItBears_allThatIsAnsweredIsRight_andItRecovers() {
         Load load = cluster.alone().start(3).load();

@@ -13,7 +13,7 @@ class PacketsLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // TCP sends lost packets again, after longer and longer pauses
+    // TCP retransmits lost packets with exponential backoff
     @Test
     void onePacketOfTenBetweenMembersIsLost_writesGoOn_andAllIsWellAfterwards() {
         Load load = cluster.onANetworkThatMayLosePackets().start(3).load();

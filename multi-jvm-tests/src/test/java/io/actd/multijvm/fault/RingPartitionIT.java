@@ -16,7 +16,7 @@ class RingPartitionIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // raft §5.3: a member gets no answer from the member it can reach, so no member wins a majority
+    // raft §5.3: a member gets no response from the member it can reach, so no member wins a majority
     @Test
     void eachHearsOnlyTheOneBefore_nothingIsWritten_untilTheNetworkIsWhole() {
         Load load = cluster.start(3).load();

@@ -39,7 +39,7 @@ class SingleMemberPowerLostIT {
         load.awaitWrites(200);
     }
 
-    // Large values take other ways to the disk: sparse segments of the log, and batches that become tables at once.
+    // Large values take other paths to the disk: sparse WAL segments, and batches that become SST files at once.
     @Test
     void onlyMember_losesPowerAmidLargeValues_andNoneThatWasAcknowledged() {
         ClusterMember member = cluster.onDisksThatForget().start(1).leader();

@@ -14,7 +14,7 @@ class WalCorruptedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // track record D12, D15: a member never cuts its log silently and never votes with damaged state
+    // track record D12, D15: a member never truncates its WAL silently and never votes with corrupt state
     @Test
     void oneBitOfAFollowersLog_isNoticed_andTheMemberReplacedWithoutAnOperator() {
         Load load = cluster.start(3).load().awaitWrites(300);

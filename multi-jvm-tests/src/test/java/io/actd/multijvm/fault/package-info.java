@@ -1,4 +1,7 @@
-/** Fault stories: each injects faults into a cluster of three. {@code Cluster} checks afterwards that all promises held. */
+/**
+ * Fault tests. Each injects faults into a running cluster; {@code FaultCluster} checks afterwards that all guarantees
+ * held.
+ */
 @NullMarked
 package io.actd.multijvm.fault;
 

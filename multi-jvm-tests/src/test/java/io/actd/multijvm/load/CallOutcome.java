@@ -9,7 +9,7 @@ enum CallOutcome {
     /** The server may have executed the call, or may still execute it. */
     UNKNOWN;
 
-    /** Whether the server has answered, so that the connection is still usable. */
+    /** Whether the server has responded, so that the connection is still usable. */
     boolean isKnown() {
         return this != UNKNOWN;
     }

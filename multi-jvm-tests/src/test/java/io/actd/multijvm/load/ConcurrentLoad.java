@@ -26,7 +26,7 @@ import java.util.function.IntPredicate;
 
 /** Sends many concurrent requests over one connection to each server. */
 public final class ConcurrentLoad {
-    /** Gets the result of each request, on the connection's thread. */
+    /** Receives the result of each request, on the connection's thread. */
     interface Listener {
         void answered(String server, Message request, long begin, Message response);
 
@@ -35,7 +35,7 @@ public final class ConcurrentLoad {
 
     private static final long PERIOD_NANOS = 1_000_000;
 
-    private final int inFlight; // most concurrent requests at each server; pour ignores it
+    private final int inFlight; // the maximum at each server; ignored at a fixed rate
     private final IntFunction<Message> requests;
     private final Listener listener;
 
@@ -46,7 +46,7 @@ public final class ConcurrentLoad {
         this.listener = listener;
     }
 
-    /** Puts this many pairs with different keys at one server, and returns when all are acknowledged. */
+    /** Puts this many distinct keys at one server, and returns when all are acknowledged. */
     public static void fill(ServerEndpoint server, int pairs, int valueBytes) {
         Queue<Status> failures = new ConcurrentLinkedQueue<>();
         Listener counting = new Listener() {
@@ -74,7 +74,7 @@ public final class ConcurrentLoad {
                 .build();
     }
 
-    /** Sends this many requests, spread evenly over the servers, and returns when all have ended. */
+    /** Sends this many requests, spread evenly over the servers, and returns when all have completed. */
     void run(List<? extends ServerEndpoint> servers, int howMany) {
         onThreads(servers, first -> run(servers.get(first), first, servers.size(), number -> number < howMany));
     }
@@ -94,14 +94,14 @@ public final class ConcurrentLoad {
         }
     }
 
-    /** Sends to one server until told to end, and returns when all requests have ended. */
+    /** Sends to one server until stopped, and returns when all requests have completed. */
     void run(ServerEndpoint server, BooleanSupplier ended) {
         run(server, 0, 1, number -> !ended.getAsBoolean());
     }
 
     /**
-     * Sends this many requests a second until told to end, spread evenly over the servers. Does not wait for earlier requests,
-     * but sends fewer if this machine is too slow. Returns the number sent, when all have ended.
+     * Sends requests at this rate until stopped, spread evenly over the servers. Does not wait for earlier requests,
+     * but sends fewer if this host is too slow. Returns the number sent, when all have completed.
      */
     int pour(List<? extends ServerEndpoint> servers, int perSecond, BooleanSupplier ended) {
         AtomicInteger sent = new AtomicInteger();

@@ -22,7 +22,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 
-/** A client that needs disk space for two pairs and a lease, to test a nearly full disk (spec MT-3, MT-4, MT-7). */
+/** A client that needs disk space for two keys and a lease, to test a nearly full disk (spec MT-3, MT-4, MT-7). */
 public final class DiskSpaceClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long LEASE = 7;
@@ -35,14 +35,14 @@ public final class DiskSpaceClient implements AutoCloseable {
         client = server.connect();
     }
 
-    /** Writes the pairs and the lease, which must succeed. */
+    /** Writes the keys and grants the lease, which must succeed. */
     public void takesSpace() {
         client.call(LeaseGrpc.getLeaseGrantMethod(), grant(LEASE));
         client.call(KVGrpc.getPutMethod(), put("a"));
         client.call(KVGrpc.getPutMethod(), put("k"));
     }
 
-    /** Sends every kind of request that needs space. Each must be refused. */
+    /** Sends every kind of request that needs space. Each must be rejected. */
     public void isRefusedSpace() {
         RequestOp.Builder putting = RequestOp.newBuilder().setRequestPut(put("refused"));
         isRefused(KVGrpc.getPutMethod(), put("refused"));
@@ -67,12 +67,12 @@ public final class DiskSpaceClient implements AutoCloseable {
         ask(KVGrpc.getRangeMethod(), get());
     }
 
-    /** Makes a call that may be repeated, and tries again while the server is unavailable. */
+    /** Makes an idempotent call, and retries while the server is unavailable. */
     private <Q extends Message, R extends Message> R ask(MethodDescriptor<Q, R> method, Q request) {
         return Await.answer(method.getFullMethodName(), PATIENCE, () -> client.call(method, request));
     }
 
-    /** Checks that the data of {@link #takesSpace} is there: a pair can be read and the lease can be kept alive. */
+    /** Checks that the data of {@link #takesSpace} exists: a key can be read and the lease can be kept alive. */
     public void hasItsSpace() {
         assertEquals(
                 "of k",

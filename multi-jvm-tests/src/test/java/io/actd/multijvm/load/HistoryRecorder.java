@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The requests and answers of all clients of a story; safe for use by many threads. */
+/** Records the requests and responses of all clients of a fault test; thread-safe. */
 public final class HistoryRecorder {
     /** Status codes that a server uses only for requests that it did not execute. */
     private static final Set<Status.Code> REFUSALS = Set.of(
@@ -55,19 +55,21 @@ public final class HistoryRecorder {
         }
     }
 
-    /** Records an answer that has just come. */
+    /** Records a response that has just arrived. */
     void answered(int client, String server, Message request, long begin, Message response) {
         long end = System.nanoTime();
         add(new Operation(client, server, request, begin, end, new Operation.Success(response)));
     }
 
-    /** Records a failure that has just come, and returns whether it is a refusal. */
+    /**
+     * Records a failure that has just occurred, and returns whether the request was rejected or its outcome is unknown.
+     */
     CallOutcome failed(int client, String server, Message request, long begin, Status status) {
         String why = Optional.ofNullable(status.getDescription()).orElse("");
         boolean refused = REFUSALS.contains(status.getCode()) || REFUSED_FOR_NOW.contains(why);
         if (refused) {
             add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Failure(why)));
-        } else if (!(request instanceof RangeRequest)) { // a read without an answer proves nothing
+        } else if (!(request instanceof RangeRequest)) { // a read without a response proves nothing
             add(new Operation(client, server, request, begin, Long.MAX_VALUE, new Operation.Unknown()));
         }
         return refused ? CallOutcome.REFUSED : CallOutcome.UNKNOWN;
@@ -116,7 +118,7 @@ public final class HistoryRecorder {
         return Set.copyOf(mayExpire);
     }
 
-    /** Ends a story without violations: keeps its writes for the next story and drops its reads. */
+    /** Finishes a test without violations: keeps its writes for the next test and drops its reads. */
     public synchronized void endStory(List<Event> log) {
         earlierLog.clear();
         earlierLog.addAll(log);
@@ -124,33 +126,33 @@ public final class HistoryRecorder {
         fromEarlierStories = operations.size();
     }
 
-    /** The newest revision of earlier stories. The watches of this story begin after it. */
+    /** The newest revision of earlier tests. The watches of this test start after it. */
     synchronized long logged() {
         return earlierLog.isEmpty()
                 ? 1
                 : earlierLog.get(earlierLog.size() - 1).getKv().getModRevision();
     }
 
-    /** The log of earlier stories and this one. */
+    /** The event log of earlier tests and this one. */
     synchronized List<Event> log(List<Event> ofThisStory) {
         List<Event> log = new ArrayList<>(earlierLog);
         log.addAll(ofThisStory);
         return log;
     }
 
-    /** The number of operations of this story that were answered or refused, so that they can be checked. */
+    /** The number of operations of this test with a known outcome, which can therefore be checked. */
     public synchronized int count() {
         return (int) ofThisStory().stream()
                 .filter(operation -> !(operation.outcome() instanceof Operation.Unknown))
                 .count();
     }
 
-    /** The operations of this story. */
+    /** The operations of this test. */
     synchronized List<Operation> ofThisStory() {
         return List.copyOf(operations.subList(fromEarlierStories, operations.size()));
     }
 
-    /** The newest revision in any answer. */
+    /** The newest revision in any response. */
     public synchronized long lastRevision() {
         return operations.stream()
                 .map(Operation::outcome)
@@ -160,7 +162,7 @@ public final class HistoryRecorder {
                 .orElse(1);
     }
 
-    /** Starts {@link #writesSinceMark} again from 0. */
+    /** Resets {@link #writesSinceMark} to 0. */
     synchronized void mark() {
         markNanos = System.nanoTime();
         writesSinceMark = 0;

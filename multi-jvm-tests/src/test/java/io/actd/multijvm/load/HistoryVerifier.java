@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks all answers that the clients of a story got. */
+/** Runs all checkers on the history that the clients of a fault test recorded. */
 public final class HistoryVerifier {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The delay allowed for the end of a lease: an election timeout and a second for a busy machine. Soaks allow less. */
-    private static final Duration GRACE = Duration.ofMillis(Integer.getInteger("stories.grace", 2_000));
+    /**
+     * The delay allowed for a lease's expiry: an election timeout, plus a second for a busy host. Soak runs allow less.
+     */
+    private static final Duration GRACE = Duration.ofMillis(Integer.getInteger("faults.grace", 2_000));
 
     private static final int WINDOW_OPERATIONS = 20;
     private static final int MOST_WINDOWS = 1_000;
@@ -45,7 +47,7 @@ public final class HistoryVerifier {
         problems.addAll(load.problemsOfJetcd(history.log()));
         LeaseExpiryChecker.Result lateness =
                 load.leases().late(history, ELECTION_TIMEOUT, GRACE.plus(load.leaseDelay()), load.endNanos());
-        // etcd 3.4 restarts the time of every lease at each election (spec L-6).
+        // etcd 3.4 resets the TTL of every lease at each election (spec L-6).
         if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
             lateness.violations().forEach(violation -> problems.add(violation.toString()));
         }
@@ -57,7 +59,7 @@ public final class HistoryVerifier {
                 .count();
         long begin = operations.stream().mapToLong(Operation::callNanos).min().orElse(0);
         this.figures =
-                "%d operations, %d without answer, %d revisions, compacted to %d, %d ms without a write, %d leases ended, %d ms overdue, judged in %d ms"
+                "%d operations, %d without response, %d revisions, compacted to %d, %d ms without a write, %d leases expired, %d ms overdue, checked in %d ms"
                         .formatted(
                                 operations.size(),
                                 unknown,
@@ -69,17 +71,17 @@ public final class HistoryVerifier {
                                 (System.nanoTime() - load.endNanos()) / 1_000_000);
     }
 
-    /** Ends the load and checks its answers. */
+    /** Stops the load and checks its history. */
     public static HistoryVerifier on(Load load) {
         return new HistoryVerifier(load, load.finish());
     }
 
-    /** Describes each broken promise; empty if all were kept. */
+    /** Describes each violation; empty if there was none. */
     public List<String> problems() {
         return List.copyOf(problems);
     }
 
-    /** The number of leader changes during the lives of leases that ended. */
+    /** The number of leader changes during the lifetimes of expired leases. */
     public int changesOfLeader() {
         return changesOfLeader;
     }
@@ -110,7 +112,7 @@ public final class HistoryVerifier {
         return compacted;
     }
 
-    /** All pairs at {@link #lastRevision}. */
+    /** All key-values at {@link #lastRevision}. */
     public List<KeyValue> pairs() {
         return model.keyValues(KeyRange.ZERO, KeyRange.ZERO, lastRevision());
     }

@@ -27,8 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * A program that uses jetcd like an application: one client for all members writes, reads, watches all keys and holds
- * leases. Its answers are checked like those of the other clients.
+ * Uses jetcd like an application: one client for all members writes, reads, watches all keys and holds leases. Its
+ * responses are checked like those of the other clients.
  */
 final class JetcdApplication {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -75,7 +75,7 @@ final class JetcdApplication {
         }));
     }
 
-    /** Begins to write, read and hold leases, until told to end. */
+    /** Starts writing, reading and holding leases, until stopped. */
     List<Thread> start(SplittableRandom random, LeaseRecorder leases) {
         JetcdCalls writer = new JetcdCalls(jetcd, recording);
         RandomRequests written = new RandomRequests(writer.number(), random.split());
@@ -176,7 +176,7 @@ final class JetcdApplication {
             }
             return view.size() == expected.size()
                     ? List.of()
-                    : List.of("jetcd handed on " + view.size() + " events, not " + expected.size());
+                    : List.of("jetcd delivered " + view.size() + " events, not " + expected.size());
         }
     }
 
@@ -188,7 +188,7 @@ final class JetcdApplication {
         }
     }
 
-    /** Ignores errors, because jetcd reports each broken connection and then goes on by itself. */
+    /** Ignores errors, because jetcd reports each broken connection and then reconnects by itself. */
     private static final class KeepAlives implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse renewed) {}

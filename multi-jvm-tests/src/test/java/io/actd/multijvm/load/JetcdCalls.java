@@ -37,7 +37,7 @@ final class JetcdCalls {
         return number;
     }
 
-    /** Puts the pair with its lease, and ignores other options of the request; false if the outcome is unknown. */
+    /** Puts the key with its lease, and ignores other options of the request; false if the outcome is unknown. */
     boolean put(PutRequest put) {
         PutOption lease = PutOption.builder().withLeaseId(put.getLease()).build();
         long begin = System.nanoTime();
@@ -49,7 +49,7 @@ final class JetcdCalls {
                 JetcdResponses::of);
     }
 
-    /** Reads a key or a range, linearizable; false if there was no answer. */
+    /** Makes a linearizable read of a key or a range; false if there was no response. */
     boolean read(RangeRequest read) {
         GetOption.Builder option = GetOption.builder();
         if (!read.getRangeEnd().isEmpty()) {
@@ -74,7 +74,7 @@ final class JetcdCalls {
         }
     }
 
-    /** Waits at most two seconds for the answer. */
+    /** Waits at most two seconds for the response. */
     static <A> A soon(CompletableFuture<A> answer) throws ExecutionException, TimeoutException {
         try {
             return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -9,7 +9,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Response;
 import io.etcd.jetcd.kv.GetResponse;
 
-/** Converts jetcd's answers to the messages that the checkers use. */
+/** Converts jetcd's responses to the messages that the checkers use. */
 final class JetcdResponses {
     private JetcdResponses() {}
 

@@ -22,16 +22,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Records the requests and answers of jetcd's watch; safe for use by many threads.
+ * Records the requests and responses of jetcd's watch; thread-safe.
  *
- * <p>jetcd 0.8.5 may skip events after a broken connection. When a watch is created, it takes the revision in the header as
- * the next revision to ask for, although earlier events may still come ({@code WatchImpl.WatcherImpl.onNext}). If the
- * connection breaks before they come, jetcd never asks for them. This class finds such gaps, which are not actd's fault.
+ * <p>jetcd 0.8.5 may skip events after a broken connection. When a watch is created, it takes the revision in the
+ * header as the next revision to request, although earlier events may still arrive
+ * ({@code WatchImpl.WatcherImpl.onNext}). If the connection breaks before they do, jetcd never requests them. This
+ * class finds such gaps, which are not actd's fault.
  */
 final class JetcdWatchInterceptor implements ClientInterceptor {
-    private final List<Part> parts = new ArrayList<>(); // guarded by this, like the parts themselves
+    private final List<Part> parts = new ArrayList<>(); // guarded by this, like its elements
 
-    /** The answers to one creation of the watch. */
+    /** The responses to one create request. */
     private static final class Part {
         private final List<History.TimedResponse> answers = new ArrayList<>();
         private long from; // start revision asked for; 0 before the request
@@ -93,7 +94,7 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
         }
     }
 
-    /** The parts as watches, for the checker. */
+    /** Each created watch, for the checker. */
     synchronized List<History.Watch> parts() {
         return parts.stream()
                 .map(part -> new History.Watch(KeyRange.ZERO, KeyRange.ZERO, part.from, part.answers))

@@ -230,7 +230,7 @@ public final class LargeRequests {
         send(1, i -> LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
-    /** Sends so many requests at once and waits for their results. */
+    /** Sends this many requests at once and waits for their results. */
     private void send(int count, IntFunction<Message> request) {
         var responses = new ArrayList<ListenableFuture<Long>>();
         for (int i = 0; i < count; i++) {
@@ -268,7 +268,7 @@ public final class LargeRequests {
                 .build());
     }
 
-    /** Starts so many calls and never reads their responses. They end with the connection. */
+    /** Starts this many calls and never reads their responses. They are cancelled with the connection. */
     private void leaveUnread(String rpc, int count, IntFunction<Message> request) {
         for (int i = 0; i < count; i++) {
             var message = request.apply(i);

@@ -34,7 +34,7 @@ final class LeaseHolder {
         this.next = (client.number() + 1) * IDS_PER_CLIENT;
     }
 
-    /** Holds one lease. Returns always true, because this method changes connections itself. */
+    /** Holds one lease. Always returns true, because this method fails over by itself. */
     boolean liveOnce() {
         long lease = next++;
         if (!grant(lease, TTL_SECONDS)) {

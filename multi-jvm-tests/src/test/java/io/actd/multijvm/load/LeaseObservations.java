@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * The history of one lease as its holder saw it. Times are nanoseconds of one clock.
  *
  * @param renewals the grant and each successful keep-alive
- * @param lastTriedNanos end of the last attempt to renew: there was no renewal later
- * @param refusedNanos when a renewal was answered with "no such lease"; {@link LeaseHistory#NEVER} if never
+ * @param lastTriedNanos when the last keep-alive attempt completed; there was no renewal later
+ * @param refusedNanos when a keep-alive reported that the lease does not exist; {@link LeaseHistory#NEVER} if never
  */
 record LeaseObservations(long lease, int ttlSeconds, List<Renewal> renewals, long lastTriedNanos, long refusedNanos) {
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Records for every lease of a story how it was held, and when a watch showed that its key was deleted. */
+/** Records for every lease of a fault test how it was renewed, and when a watch showed that its key was deleted. */
 final class LeaseRecorder {
     private static final String PREFIX = "lease/";
 
@@ -41,7 +41,7 @@ final class LeaseRecorder {
         String key = event.getKv().getKey().toStringUtf8();
         if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX)) {
             long lease = Long.parseLong(key.substring(PREFIX.length()));
-            if (lives.containsKey(lease)) { // the lease is from this story
+            if (lives.containsKey(lease)) { // the lease is from this test
                 deletedNanos.merge(lease, System.nanoTime(), Math::min);
             }
         }
@@ -52,7 +52,10 @@ final class LeaseRecorder {
         return deletedNanos.size();
     }
 
-    /** Describes each lease that ended too early, was renewed after its end, or left a key (spec L-2, L-4, L-5). */
+    /**
+     * Describes each lease that expired too early, was renewed after its expiry, or left a key behind (spec L-2, L-4,
+     * L-5).
+     */
     List<String> wrong(History history) {
         return LeaseChecker.check(history, stories(), 1).stream()
                 .map(Object::toString)
@@ -60,10 +63,10 @@ final class LeaseRecorder {
     }
 
     /**
-     * Finds the leases that ended too late.
+     * Finds the leases that expired too late.
      *
-     * @param election time that a new leader adds to the whole time to live
-     * @param grace time that a leader may take to end a lease that is due
+     * @param election the time that a new leader adds to the full TTL
+     * @param grace the time that a leader may take to revoke an expired lease
      */
     LeaseExpiryChecker.Result late(History history, Duration election, Duration grace, long nowNanos) {
         return LeaseExpiryChecker.check(history, stories(), election, grace, nowNanos);

@@ -23,10 +23,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of a story. Writers, lease holders, some watchers and a compactor go to another member when a call fails. Each
- * member also has its own reader and watcher.
+ * The clients of a fault test. Writers, lease holders, some watchers and a compactor fail over to another member when a
+ * call fails. Each member also has its own reader and watcher.
  *
- * <p>The clients run until {@link #finish}. Then {@link HistoryVerifier} checks their answers.
+ * <p>The clients run until {@link #finish}. Then {@link HistoryVerifier} checks their history.
  */
 public final class Load {
     private static final int WRITERS = 3;
@@ -47,7 +47,7 @@ public final class Load {
     private volatile @Nullable JetcdApplication jetcd;
     private Duration leaseDelay = Duration.ZERO;
     private volatile boolean clientsEnd;
-    private long endNanos; // when the last watch ended
+    private long endNanos; // when the last watch stopped
 
     private Load(List<? extends ServerEndpoint> servers, HistoryRecorder recording, long seed) {
         this.servers = List.copyOf(servers);
@@ -58,7 +58,7 @@ public final class Load {
         this.compactor = new CompactingClient(client, random.split(), this::seen);
     }
 
-    /** Starts the usual clients of these members and records their calls. */
+    /** Starts the default clients for these members and records their calls. */
     public static Load start(List<? extends ServerEndpoint> servers, HistoryRecorder recording, long seed) {
         Load load = new Load(servers, recording, seed);
         load.watches.add(load.servers, WatchLoad.everything());
@@ -131,7 +131,7 @@ public final class Load {
         start("lease holder", client, holder::liveOnce);
     }
 
-    /** Adds a program that uses jetcd to write, read, watch all keys and hold leases. */
+    /** Adds an application that uses jetcd to write, read, watch all keys and hold leases. */
     public Load jetcd(List<URI> endpoints) {
         JetcdApplication party;
         synchronized (compactor) { // no compaction until jetcd's watch exists
@@ -169,8 +169,8 @@ public final class Load {
     }
 
     /**
-     * Adds a client that puts at an even pace at every member until the end, without waiting for earlier answers. When a leader
-     * is lost, a client that waits would measure its own timeout.
+     * Adds a client that puts at a fixed rate at every member until the end, without waiting for earlier responses.
+     * When a leader is lost, a client that waits would measure its own timeout.
      */
     public Load probe() {
         int client = recording.nextClient();
@@ -203,7 +203,7 @@ public final class Load {
         return this;
     }
 
-    /** Allows leases to end later by this delay. */
+    /** Allows leases to expire later by this delay. */
     public Load leasesMayEndLaterBy(Duration delay) {
         leaseDelay = delay;
         return this;
@@ -213,13 +213,13 @@ public final class Load {
         return leaseDelay;
     }
 
-    /** Waits until this many leases have ended since the start. */
+    /** Waits until this many leases have expired since the start. */
     public Load awaitLeasesEnded(int howMany) {
-        Await.until(howMany + " leases end", PATIENCE, () -> leases.ended() >= howMany);
+        Await.until(howMany + " leases expire", PATIENCE, () -> leases.ended() >= howMany);
         return this;
     }
 
-    /** Puts values as fast as possible with this many requests in flight; returns when all are answered or have failed. */
+    /** Puts values as fast as possible with this many requests in flight; returns when all have completed. */
     public LoadResult flood(int inFlight, int howMany, int valueBytes) {
         int client = recording.nextClient();
         LoadCounters tally = new LoadCounters(recording, client);
@@ -232,7 +232,7 @@ public final class Load {
         return tally.pace(howMany, System.nanoTime() - begin);
     }
 
-    /** Puts this many values a second without waiting for answers; returns when all are answered or have failed. */
+    /** Puts values at this rate without waiting for responses; returns when all have completed. */
     public LoadResult pour(double perSecond, Duration time, int valueBytes) {
         int client = recording.nextClient();
         LoadCounters tally = new LoadCounters(recording, client);
@@ -323,7 +323,7 @@ public final class Load {
         return party == null ? watches.seen() : Math.min(watches.seen(), party.lastRevision());
     }
 
-    /** The time when the last watch ended. */
+    /** The time when the last watch stopped. */
     long endNanos() {
         return endNanos;
     }
@@ -332,7 +332,7 @@ public final class Load {
         return leases;
     }
 
-    /** Ends all clients, makes a last put at each member, and waits until every watch has shown it. */
+    /** Stops all clients, makes a last put at each member, and waits until every watch has delivered it. */
     public History finish() {
         awaitBulk();
         JetcdApplication party = jetcd;
@@ -385,7 +385,7 @@ public final class Load {
                 .build();
     }
 
-    /** Ends all clients without waiting for them. */
+    /** Stops all clients without waiting for them. */
     public void abandon() {
         clientsEnd = true;
         watches.abandon();
@@ -398,7 +398,7 @@ public final class Load {
     static void join(Thread thread, Duration patience) {
         try {
             if (!thread.join(patience)) {
-                throw new AssertionError(thread + " does not end");
+                throw new AssertionError(thread + " does not terminate");
             }
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Records and counts the results of a flood's requests. */
+/** Records and counts the results of a {@link ConcurrentLoad}. */
 final class LoadCounters implements ConcurrentLoad.Listener {
     private final HistoryRecorder recording;
     private final int client;

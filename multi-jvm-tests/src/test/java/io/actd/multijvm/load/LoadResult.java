@@ -10,17 +10,17 @@ import java.util.Locale;
  * @param nanos time from the first request to the end of the last
  */
 public record LoadResult(int answered, int refused, int sent, long nanos) {
-    /** The ratio of this pace to another, in answers a second. */
+    /** The ratio of this throughput to another. */
     public double of(LoadResult other) {
         return perSecond() / other.perSecond();
     }
 
-    /** The faster of the two, in answers a second. */
+    /** The result with the higher throughput. */
     public LoadResult faster(LoadResult other) {
         return other.of(this) > 1 ? other : this;
     }
 
-    /** Answers a second. */
+    /** Successful requests per second. */
     public double perSecond() {
         return answered * 1e9 / nanos;
     }
@@ -28,6 +28,6 @@ public record LoadResult(int answered, int refused, int sent, long nanos) {
     @Override
     public String toString() {
         return String.format(
-                Locale.ROOT, "%d of %d answered, %d refused, %.0f/s", answered, sent, refused, perSecond());
+                Locale.ROOT, "%d of %d succeeded, %d rejected, %.0f/s", answered, sent, refused, perSecond());
     }
 }

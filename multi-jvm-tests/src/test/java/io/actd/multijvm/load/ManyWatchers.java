@@ -32,7 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Many watchers of a few keys at all members, and a client that puts these keys at an even pace. Some watchers can stop
+ * Many watchers of a few keys at all members, and a client that puts these keys at a fixed rate. Some watchers can stop
  * reading for a while. Each watcher must see every version of its key once and in order (track record W12).
  */
 public final class ManyWatchers implements AutoCloseable {
@@ -88,7 +88,7 @@ public final class ManyWatchers implements AutoCloseable {
         return connections.getLast();
     }
 
-    /** Makes fifty puts a second for this time; returns when all are answered. */
+    /** Makes fifty puts a second for this time; returns when all have completed. */
     public void putFor(Duration time) {
         Semaphore window = new Semaphore(IN_FLIGHT);
         long period = 1_000_000_000L / PUTS_A_SECOND;
@@ -137,10 +137,10 @@ public final class ManyWatchers implements AutoCloseable {
 
     /** Makes the stopped watchers read again; returns when every watcher has seen all events. */
     public void readOn() {
-        Map<ByteString, Long> newest = Await.answer("all pairs", PATIENCE, () -> writer.all(0)).getKvsList().stream()
+        Map<ByteString, Long> newest = Await.answer("all keys", PATIENCE, () -> writer.all(0)).getKvsList().stream()
                 .collect(Collectors.toMap(KeyValue::getKey, KeyValue::getVersion));
         if (stoppers.stream().anyMatch(stream -> stream.hasSeen(newest))) {
-            problems.add("somebody read who was to stop");
+            problems.add("a stopped watcher kept reading");
         }
         stopped = false;
         stoppers.forEach(Stream::readOn);
@@ -160,7 +160,7 @@ public final class ManyWatchers implements AutoCloseable {
         return lags;
     }
 
-    /** Describes each broken promise. */
+    /** Describes each violation. */
     public List<String> problems() {
         return List.copyOf(problems);
     }

@@ -10,9 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client on one thread. It uses one server at a time, and goes to the next after a call of unknown outcome.
+ * A single-threaded client that records its calls. It uses one server at a time, and fails over to the next after a
+ * call of unknown outcome.
  *
- * <p>A client with a single server connects to the same server again.
+ * <p>A client with a single server reconnects to that server.
  */
 final class RecordingClient implements AutoCloseable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(30);
@@ -39,7 +40,7 @@ final class RecordingClient implements AutoCloseable {
         return recording;
     }
 
-    /** Repeats the step until told to end. The step returns whether the connection is still usable. */
+    /** Repeats the step until stopped. The step returns whether the connection is still usable. */
     void repeat(BooleanSupplier step, BooleanSupplier ended) {
         try (this) {
             while (!ended.getAsBoolean()) {
@@ -72,7 +73,7 @@ final class RecordingClient implements AutoCloseable {
         return identity;
     }
 
-    /** Goes to the next server after a short pause. */
+    /** Fails over to the next server after a short pause. */
     void moveOn() {
         close();
         at = (at + 1) % servers.size();

@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A watch that resumes after the last event seen whenever its connection breaks (spec W-30). It goes to its next server, and
- * if the next events are compacted, it begins at the compacted revision.
+ * A watch that resumes at its next server, after the last event seen, whenever its connection breaks (spec W-30). If
+ * the next events are compacted, it resumes at the compacted revision.
  */
 final class ResumingWatch {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
@@ -48,7 +48,7 @@ final class ResumingWatch {
         this.onEvent = onEvent;
     }
 
-    /** Watches until told to end. */
+    /** Watches until stopped. */
     void run(BooleanSupplier ended) {
         for (int i = 0; !ended.getAsBoolean(); i++) {
             try (EtcdClient connection = servers.get(i % servers.size()).connect()) {
@@ -62,7 +62,7 @@ final class ResumingWatch {
         }
     }
 
-    /** The newest revision up to which the watch is complete, by an event or a progress note. */
+    /** The newest revision up to which the watch is complete, by an event or a progress notification. */
     long lastRevision() {
         return lastRevision;
     }
@@ -91,7 +91,7 @@ final class ResumingWatch {
         return !wanted.getFiltersList().contains(FilterType.NODELETE);
     }
 
-    /** The answers on each connection, for the checker. Connections without an answer are left out. */
+    /** The responses on each connection, for the checker. Connections without a response are omitted. */
     List<History.Watch> parts() {
         synchronized (attempts) {
             return attempts.stream()
@@ -114,7 +114,7 @@ final class ResumingWatch {
         private final long from;
         private final CountDownLatch over = new CountDownLatch(1);
         private final List<History.TimedResponse> answers = new ArrayList<>(); // guarded by itself
-        private volatile boolean left; // answers after this are ignored
+        private volatile boolean left; // later responses are ignored
 
         Attempt(long from) {
             this.from = from;
@@ -155,7 +155,7 @@ final class ResumingWatch {
                             .getModRevision();
                 } else if (answer.getCompactRevision() > 0) {
                     lastRevision = Math.max(lastRevision, answer.getCompactRevision() - 1);
-                } else if (!answer.getCreated() && !answer.getCanceled()) { // a progress note
+                } else if (!answer.getCreated() && !answer.getCanceled()) { // a progress notification
                     lastRevision = Math.max(lastRevision, answer.getHeader().getRevision());
                 }
                 if (answer.getCanceled()) {

@@ -7,6 +7,9 @@ public interface ServerEndpoint {
     /** A new connection whose calls fail within a few seconds, for a thread of its own. */
     EtcdClient connect();
 
-    /** Names the member and its data. The name changes when a test wipes the data: a member may then answer older state. */
+    /**
+     * Identifies the member and its data. It changes when a test wipes the data, because the member may then serve
+     * older state.
+     */
     String identity();
 }

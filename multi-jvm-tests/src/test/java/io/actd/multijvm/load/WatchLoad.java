@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The watches of a story. The first watches all keys and records the log. Only events that it has seen are compacted. */
+/**
+ * The watches of a fault test. The first watches all keys and records the event log. Only events that it has seen are
+ * compacted.
+ */
 final class WatchLoad {
     private final long behind;
     private final Consumer<Event> onEvent;
@@ -30,7 +33,7 @@ final class WatchLoad {
         return WatchCreateRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
     }
 
-    /** Begins a watch, which goes to its next server when its connection breaks. */
+    /** Starts a watch, which fails over to its next server when its connection breaks. */
     void add(List<ServerEndpoint> at, WatchCreateRequest.Builder wanted) {
         boolean isLog = watches.isEmpty();
         ResumingWatch watch =
@@ -64,7 +67,7 @@ final class WatchLoad {
         Await.until("revision " + revision + " in the log", patience, () -> seen() >= revision);
     }
 
-    /** Ends all watches, the log last: it must reach the given revision and that of every other watch. */
+    /** Stops all watches, the log last: it must reach the given revision and that of every other watch. */
     void end(long least, Duration patience) {
         othersEnd = true;
         threads.subList(1, threads.size()).forEach(thread -> Load.join(thread, patience));
@@ -73,7 +76,7 @@ final class WatchLoad {
         Load.join(threads.get(0), patience);
     }
 
-    /** Ends all watches without waiting for them. */
+    /** Stops all watches without waiting for them. */
     void abandon() {
         othersEnd = true;
         logEnds = true;

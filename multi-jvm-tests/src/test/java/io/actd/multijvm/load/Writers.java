@@ -61,7 +61,7 @@ public final class Writers implements AutoCloseable {
     /** Waits for this many further writes. */
     public void awaitMore(int writes) {
         int enough = acknowledged.size() + writes;
-        Await.until("writers get on", PATIENCE, () -> acknowledged.size() >= enough);
+        Await.until("writers make progress", PATIENCE, () -> acknowledged.size() >= enough);
     }
 
     /** The longest time that any writer waited for a successful write since the previous call. */
@@ -69,12 +69,12 @@ public final class Writers implements AutoCloseable {
         return Duration.ofNanos(longestNanos.getAndSet(0));
     }
 
-    /** The number of calls that were refused or not answered in time. */
+    /** The number of calls that were rejected or timed out. */
     public int failed() {
         return failed.get();
     }
 
-    /** Ends the writers, and checks that every acknowledged key is in the store and no key was written twice. */
+    /** Stops the writers, and checks that every acknowledged key is in the store and no key was written twice. */
     public void finish(EtcdClient client) {
         close();
         List<String> wrong = new ArrayList<>();

@@ -1,7 +1,7 @@
 /**
- * Clients that use a cluster while faults happen, the recording of their calls, and the checks of their answers.
+ * Clients that use a cluster while faults are injected, the recording of their calls, and the checks of that history.
  *
- * <p>The recording has the times and the outcome of every call. Every retry is recorded as a call of its own.
+ * <p>The history has the times and the outcome of every call. Every retry is recorded as a separate call.
  */
 @NullMarked
 package io.actd.multijvm.load;

@@ -13,10 +13,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
 /**
- * Kills the leader of a cluster of three again and again, then moves leadership; prints how long writes were interrupted.
+ * Repeatedly kills the leader of a three-member cluster, then transfers leadership; prints how long writes were
+ * interrupted.
  */
 @Command(
-        name = "multi-jvm-tests/failover",
+        name = "multi-jvm-tests/scripts/measure-failover",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
@@ -30,7 +31,7 @@ public final class FailoverRun implements Runnable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int STEADY = 50;
     private static final int WARM = 1_000;
-    /** The wanted p99. After a longer pause the last log lines of all members are printed. */
+    /** The target p99. After a longer downtime the last log lines of all members are printed. */
     private static final double LONGEST_MILLIS = 2_000;
 
     private static final double LONGEST_TRANSFER_MILLIS = 150;
@@ -77,7 +78,7 @@ public final class FailoverRun implements Runnable {
                 probe.awaitMore(STEADY);
                 long killed = System.nanoTime();
                 leader.kill();
-                long gone = System.nanoTime(); // the old leader may have answered until now
+                long gone = System.nanoTime(); // the old leader may have responded until now
                 nanos.add(gone - killed + probe.awaitFirstSentSince(gone));
             }
             System.out.printf("kill %d of %s: %d ms%n", i + 1, leader, nanos.get(i) / 1_000_000);
@@ -113,8 +114,8 @@ public final class FailoverRun implements Runnable {
         }
     }
 
-    /** Waits until the member answers a linearizable read, so that all three members are up at the next kill. */
+    /** Waits until the member serves a linearizable read, so that all three members are up at the next kill. */
     private static void awaitLevel(ClusterMember member) {
-        Await.seldom(member + " is level", PATIENCE, () -> member.read("probe"));
+        Await.seldom(member + " has caught up", PATIENCE, () -> member.read("probe"));
     }
 }

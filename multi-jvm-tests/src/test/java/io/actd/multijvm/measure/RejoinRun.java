@@ -20,7 +20,7 @@ import picocli.CommandLine.Unmatched;
  * Also prints the latencies of puts at the leader before and during that time.
  */
 @Command(
-        name = "multi-jvm-tests/rejoin",
+        name = "multi-jvm-tests/scripts/measure-rejoin",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
@@ -31,7 +31,7 @@ public final class RejoinRun implements Runnable {
     private static final Duration PERIOD = Duration.ofMillis(5);
     private static final Duration BEFORE = Duration.ofSeconds(45); // the transfer of 1 GiB takes about as long
     private static final int SETTLED = 6_000;
-    /** Least number of puts for a meaningful p99. */
+    /** The minimum number of puts for a meaningful p99. */
     private static final int ENOUGH = 1_000;
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -103,26 +103,26 @@ public final class RejoinRun implements Runnable {
             long start = System.nanoTime();
             ClusterMember member = begin.get();
             Transfer transfer = new Transfer(member);
-            Await.seldom(member + " is level", PATIENCE, () -> {
+            Await.seldom(member + " has caught up", PATIENCE, () -> {
                 transfer.look();
                 if (transfer.isUnderWay()) return Optional.empty(); // more requests would disturb the measurement
                 return member.holds("marker", what) ? Optional.of(true) : Optional.empty();
             });
             long level = System.nanoTime();
-            System.out.printf(Locale.ROOT, "%s: level after %.1f s%n", what, (level - start) / 1e9);
+            System.out.printf(Locale.ROOT, "%s: caught up after %.1f s%n", what, (level - start) / 1e9);
             LatencySeries before = probe.latencies(quiet, start);
             LatencySeries sending = probe.latencies(transfer.begun, transfer.ended);
             System.out.println("  put at the leader before: " + before);
             System.out.println("    while the member starts: " + probe.latencies(start, transfer.begun));
-            System.out.println("    while it is sent the store: " + sending);
-            System.out.println("    until it is level: " + probe.latencies(transfer.ended, level));
+            System.out.println("    during the snapshot transfer: " + sending);
+            System.out.println("    until it has caught up: " + probe.latencies(transfer.ended, level));
             boolean slower = sending.millis().size() >= ENOUGH && sending.at(0.99) > 2 * before.at(0.99);
             boolean late = level - start > limit.toNanos();
-            System.out.println(slower || late ? "  not as wanted" : "  as wanted");
+            System.out.println(slower || late ? "  target missed" : "  target met");
         }
     }
 
-    /** The begin and the end of the store's transfer to a member, by its log. actd and etcd log the same words. */
+    /** The start and end of the snapshot transfer to a member, taken from its log. actd and etcd log the same words. */
     private static final class Transfer {
         private final ClusterMember member;
         private long begun = Long.MAX_VALUE;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Unmatched;
  * Measures how many watchers that stop reading slow down puts and the other watchers of a cluster of three.
  */
 @Command(
-        name = "multi-jvm-tests/watchers",
+        name = "multi-jvm-tests/scripts/measure-watchers",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
@@ -79,12 +79,12 @@ public final class WatchersRun implements Runnable {
                     meanwhile / usual);
             long begun = System.nanoTime();
             crowd.readOn();
-            System.out.printf(Locale.ROOT, "all had seen all after %.1f s%n", (System.nanoTime() - begun) / 1e9);
+            System.out.printf(Locale.ROOT, "all watchers caught up after %.1f s%n", (System.nanoTime() - begun) / 1e9);
             crowd.problems().stream().limit(10).forEach(System.out::println);
             boolean asWanted = crowd.problems().isEmpty()
                     && lags.at(0.99) <= LONGEST_LAG_MILLIS
                     && meanwhile / usual >= LEAST_PACE;
-            System.out.println(asWanted ? "as wanted" : "not as wanted");
+            System.out.println(asWanted ? "target met" : "target missed");
         }
     }
 

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Makes one put at each member in each period, without waiting for earlier answers.
+ * Makes one put at each member in each period, without waiting for earlier responses.
  *
- * <p>When a leader dies, a client that waits for answers would measure its own timeouts. The probe measures the moment at which
- * the cluster accepts writes again.
+ * <p>When a leader dies, a client that waits for responses would measure its own timeouts. The probe measures the
+ * moment at which the cluster accepts writes again.
  */
 final class WriteProbe implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -29,7 +29,7 @@ final class WriteProbe implements AutoCloseable {
 
     private final List<EtcdClient> connections;
     private final long periodNanos;
-    private final List<Sample> samples = new ArrayList<>(); // guarded by itself; by time of the answer
+    private final List<Sample> samples = new ArrayList<>(); // guarded by itself; ordered by response time
     private final Thread thread;
     private volatile boolean ended;
 
@@ -83,7 +83,7 @@ final class WriteProbe implements AutoCloseable {
     /** Waits for this many acknowledged puts from now on. */
     void awaitMore(int howMany) {
         int enough = count() + howMany;
-        Await.until("the probe gets on", PATIENCE, () -> count() >= enough);
+        Await.until("the probe makes progress", PATIENCE, () -> count() >= enough);
     }
 
     private int count() {

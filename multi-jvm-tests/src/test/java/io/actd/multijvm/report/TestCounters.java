@@ -28,6 +28,6 @@ public final class TestCounters {
         if (!passed) {
             add("failed runs", 1);
         }
-        add("operations judged", operations);
+        add("operations checked", operations);
     }
 }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a program to its end. */
+/** Runs an external command to completion. */
 public final class ExternalCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** Longer timeouts for etcdctl: its defaults of five and two seconds are too short on a busy machine. */
+    /** Longer timeouts for etcdctl: its defaults of five and two seconds are too short on a busy host. */
     private static final Map<String, String> PATIENT_ETCDCTL =
             Map.of("ETCDCTL_COMMAND_TIMEOUT", "20s", "ETCDCTL_DIAL_TIMEOUT", "10s");
 
@@ -28,7 +28,7 @@ public final class ExternalCommand {
         }
     }
 
-    /** Runs the command with this additional environment and input. Kills it and fails after half a minute. */
+    /** Runs the command with this additional environment and input. Kills it and fails after two minutes. */
     public static Result run(List<String> words, Map<String, String> environment, String input) {
         Path out = temporary();
         Path err = temporary();
@@ -46,7 +46,7 @@ public final class ExternalCommand {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
-                throw new AssertionError(words + " does not end:\n" + Files.readString(out) + Files.readString(err));
+                throw new AssertionError(words + " did not exit:\n" + Files.readString(out) + Files.readString(err));
             }
             return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
         } catch (IOException e) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Members of one cluster, each a process of its own; {@link Servers} ends them. */
+/** The member processes of one cluster; {@link Servers} kills them. */
 public final class Members {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int TRIES = 3;
@@ -24,19 +24,19 @@ public final class Members {
         this.members = members;
     }
 
-    /** Founds a cluster of members {@code m1}, {@code m2}… and returns once all serve clients. */
+    /** Bootstraps a cluster of members {@code m1}, {@code m2}… and returns once all serve clients. */
     public static Members start(Servers servers, int size, String... flags) {
         return start(servers, Map.of(), size, flags);
     }
 
-    /** Founds a cluster as above, with more environment variables for each member. */
+    /** Bootstraps a cluster as above, with more environment variables for each member. */
     public static Members start(Servers servers, Map<String, String> environment, int size, String... flags) {
         Members cluster = launch(servers, environment, size, flags);
         cluster.members.forEach(ServerProcess::awaitReady);
         return cluster;
     }
 
-    /** Founds a cluster of members {@code m1}, {@code m2}… without waiting. */
+    /** Bootstraps a cluster of members {@code m1}, {@code m2}… without waiting. */
     public static Members launch(Servers servers, int size, String... flags) {
         return launch(servers, Map.of(), size, flags);
     }
@@ -67,7 +67,7 @@ public final class Members {
         return members.stream().map(ServerProcess::endpoint).collect(Collectors.joining(","));
     }
 
-    /** The leader, as soon as a running member reports that it leads. */
+    /** The leader, as soon as a running member reports that it is one. */
     public ServerProcess leader() {
         return Await.value("a leader", TIMEOUT, () -> running().stream()
                 .filter(member -> status(member)
@@ -76,13 +76,13 @@ public final class Members {
                 .findFirst());
     }
 
-    /** A running member that does not lead. */
+    /** A running member other than the leader. */
     public ServerProcess follower() {
         ServerProcess leader = leader();
         return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
     }
 
-    /** The status of a member, if it answers. */
+    /** The status of a member, if it responds. */
     public static Optional<StatusResponse> status(ServerProcess member) {
         try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
             return Optional.of(client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
@@ -91,7 +91,7 @@ public final class Members {
         }
     }
 
-    /** The status of a member, as soon as it answers. */
+    /** The status of a member, as soon as it responds. */
     public static StatusResponse awaitStatus(ServerProcess member) {
         return Await.value("status of " + member.config().name(), TIMEOUT, () -> status(member));
     }
@@ -101,7 +101,7 @@ public final class Members {
         return awaitStatus(member).getHeader().getMemberId();
     }
 
-    /** Puts a pair. Tries again while there is no leader, so the put may be executed more than once. */
+    /** Puts a key. Retries while there is no leader, so the put may be executed more than once. */
     public static PutResponse put(ServerProcess at, String key, String value) {
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
             return Await.answer(key + " is put", TIMEOUT, () -> client.put(key, value));

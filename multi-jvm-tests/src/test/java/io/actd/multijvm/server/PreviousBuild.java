@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/** An earlier actd. {@code ./earlier} builds it on first use, which takes minutes. */
+/** An earlier version of actd. {@code scripts/build-previous-version} builds it on first use, which takes minutes. */
 final class PreviousBuild {
     private static final int NO_SUCH_COMMIT = 3;
     private static @Nullable Path home;
@@ -24,14 +24,14 @@ final class PreviousBuild {
 
     private static Path build() {
         try {
-            Process script = new ProcessBuilder("./earlier")
+            Process script = new ProcessBuilder("scripts/build-previous-version")
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             String printed = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int status = script.waitFor();
-            Assumptions.assumeTrue(status != NO_SUCH_COMMIT, "this clone lacks the commit that ./earlier builds");
+            Assumptions.assumeTrue(status != NO_SUCH_COMMIT, "this clone lacks the commit of the previous version");
             if (status != 0) {
-                throw new IllegalStateException("./earlier ended with " + status);
+                throw new IllegalStateException("scripts/build-previous-version exited with " + status);
             }
             return Path.of(printed.strip());
         } catch (IOException e) {

@@ -3,10 +3,10 @@ package io.actd.multijvm.server;
 import io.actd.testkit.Etcd;
 import java.util.List;
 
-/** A program that runs as the server. The system property {@code target} chooses the program under test. */
+/** The server implementations that tests can run. The system property {@code target} chooses the one under test. */
 public enum ServerUnderTest {
     ACTD,
-    /** The earlier build of {@code ./earlier}, from which tests upgrade members. */
+    /** The {@link PreviousBuild}, from which tests upgrade members. */
     EARLIER_ACTD,
     /** The etcd version whose API actd serves. */
     ETCD;

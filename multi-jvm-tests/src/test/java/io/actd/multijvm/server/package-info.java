@@ -1,4 +1,4 @@
-/** Starts, stops, kills and reads the log of one server process: the product, or Debian's etcd to check the tests. */
+/** Starts, stops and kills server processes and reads their logs: actd, or etcd to validate the tests themselves. */
 @NullMarked
 package io.actd.multijvm.server;
 

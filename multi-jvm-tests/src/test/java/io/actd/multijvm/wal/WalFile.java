@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The records of one segment of a member's log, found only by their lengths (spec FM-9, FM-10). */
+/** The records of one WAL segment, delimited only by their lengths (spec FM-9, FM-10). */
 public record WalFile(Path path, List<Record> records) {
-    /** The form in which a member names a place in its log. */
+    /** The format in which a member reports an offset in its WAL. */
     public static final Pattern PLACE = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal at byte \\d+");
 
     /** A record: its offset, the offset of the next record, and its bytes as text. */

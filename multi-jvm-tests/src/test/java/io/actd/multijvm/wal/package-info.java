@@ -1,4 +1,4 @@
-/** Tests members with a damaged log. */
+/** Reads and corrupts the WAL files of stopped members. */
 @NullMarked
 package io.actd.multijvm.wal;
 

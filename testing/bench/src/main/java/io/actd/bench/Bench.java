@@ -30,7 +30,7 @@ public final class Bench implements Callable<Integer> {
             defaultValue = "target/etcd-3.7.1/etcd")
     private String etcd = "";
 
-    @Option(names = "--members", description = "of each cluster (default: ${DEFAULT-VALUE})")
+    @Option(names = "--members", description = "members of each cluster (default: ${DEFAULT-VALUE})")
     private int members = 1;
 
     @Option(names = "--seconds", description = "per workload, server and round (default: ${DEFAULT-VALUE})")
@@ -39,7 +39,7 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--rounds", description = "rounds of each workload (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--warm-up", description = "seconds of mixed load before (default: ${DEFAULT-VALUE})")
+    @Option(names = "--warm-up", description = "seconds of warm-up load (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds = 20;
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -51,33 +51,33 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--auth",
             description =
-                    "whose clients are users with passwords: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+                    "servers that require authentication: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private Auth auth = Auth.NONE;
 
     @Option(
             names = "--flag",
-            description = "a further flag of actd; with --etcd bin/actd the table shows what it costs")
+            description = "an additional flag for actd; with --etcd bin/actd the table shows what it costs")
     private List<String> flags = List.of();
 
     @Option(
             names = "--tasks",
             description =
-                    "instead: how long single tasks take; for --only they are called start, cluster, connections, lists, watch, leases, locks (etcd takes minutes), defragment")
+                    "measure the duration of single tasks instead; their names for --only are start, cluster, connections, lists, watch, leases, locks (etcd takes minutes), defragment")
     private boolean tasks;
 
     @Option(
             names = "--growth",
             description =
-                    "instead: how cost grows with keys, connections, watches and bytes in a value; draws bench/growth.svg")
+                    "measure instead how cost scales with keys, connections, watches and value size; writes testing/bench/growth.svg")
     private boolean growth;
 
     @Option(
             names = "--memory",
             description =
-                    "instead: memory and what Puts wait for, idle, after a load, and while clients list 500 000 keys")
+                    "measure memory and Put latency instead: idle, after a load, and while clients list 500 000 keys")
     private boolean memory;
 
-    @Option(names = "--clients", description = "instead: actd's client for Java beside jetcd, on both servers")
+    @Option(names = "--clients", description = "compare actd's Java client with jetcd instead, on both servers")
     private boolean clients;
 
     private final PrintStream out = System.out;
@@ -89,7 +89,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
-        // An interrupted run leaves no server behind.
+        // Kills the servers if the run is interrupted.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
@@ -111,7 +111,7 @@ public final class Bench implements Callable<Integer> {
         if (tasks) new TaskBenchmark().compare(List.of(startActd, startEtcd), only, rounds, out);
         if (growth)
             new ScalingBenchmark(seconds, warmUpSeconds)
-                    .compare(startActd, startEtcd, only, Path.of("bench/growth.svg"), out);
+                    .compare(startActd, startEtcd, only, Path.of("testing/bench/growth.svg"), out);
         if (tasks || growth) return 0;
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {
@@ -155,7 +155,7 @@ public final class Bench implements Callable<Integer> {
         var our = new ArrayList<Sample>();
         var their = new ArrayList<Sample>();
         for (int round = 0; round < rounds; round++) {
-            // The servers take turns at going first, in case the machine becomes slower or faster over time.
+            // The servers alternate in going first, in case the host becomes slower or faster over time.
             boolean oursFirst = round % 2 == 0;
             for (boolean isOurs : new boolean[] {oursFirst, !oursFirst}) {
                 var target = isOurs ? ours : theirs;

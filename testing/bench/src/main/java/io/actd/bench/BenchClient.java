@@ -55,7 +55,7 @@ final class BenchClient implements AutoCloseable {
         return headers;
     }
 
-    /** Makes one call. The answer is null if the status is not OK. */
+    /** Makes one call. The response is null if the status is not OK. */
     <Q, A> void ask(
             int connection, MethodDescriptor<Q, A> method, Q request, BiConsumer<@Nullable A, Status> answered) {
         var call = channels[connection % channels.length].newCall(method, CallOptions.DEFAULT);
@@ -79,7 +79,7 @@ final class BenchClient implements AutoCloseable {
         call.halfClose();
     }
 
-    /** Makes one call and waits for its answer. Throws if the status is not OK. */
+    /** Makes one call and waits for its response. Throws if the status is not OK. */
     <Q, A> A await(MethodDescriptor<Q, A> method, Q request) {
         return await(0, method, request);
     }

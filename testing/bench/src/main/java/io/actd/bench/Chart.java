@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Stream;
 
-/** A grid of small line charts as SVG: a row for each size that grows, a column for each figure. All scales are logarithmic. */
+/**
+ * Draws a grid of small line charts as SVG: a row for each scaled dimension, a column for each metric. All axes are
+ * logarithmic.
+ */
 final class Chart {
     private static final int CELL_WIDTH = 250;
     private static final int CELL_HEIGHT = 180;
@@ -24,7 +27,7 @@ final class Chart {
         this.figures = figures;
     }
 
-    /** Both servers have a list of figures for each size. The last figures may be missing. */
+    /** Each server has a list of metric values for each size. The last metrics may be missing. */
     void addRow(String name, List<Integer> sizes, List<List<Double>> actd, List<List<Double>> etcd) {
         for (int column = 0; column < actd.getFirst().size(); column++) {
             add("<g transform='translate(%d %d)'>", MARGIN + column * CELL_WIDTH, MARGIN + rows * CELL_HEIGHT);

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
-/** Compares actd's client for Java with jetcd on one server. */
+/** Compares actd's Java client with jetcd on one server. */
 final class ClientComparison {
     private static final int KEYS = 1_000;
     private static final String VALUE = "v".repeat(256);
@@ -168,7 +168,7 @@ final class ClientComparison {
                 run.failed.get());
     }
 
-    /** The processor time of this process, in which the clients run. */
+    /** The CPU time of this process, in which the clients run. */
     private static double cpuSeconds() {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
     }

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
- * Keeps a fixed number of requests in flight: sends the next request when an earlier one is answered.
+ * Keeps a fixed number of requests in flight: sends the next request when an earlier one completes.
  *
- * @param request makes a request from its number, which is different for every request of the run
+ * @param request creates a request from its number, which is unique within the run
  */
 record ClosedLoop<Q extends Message, A extends Message>(
         String name, MethodDescriptor<Q, A> method, LongFunction<Q> request, int connections, int inFlight)

@@ -18,17 +18,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Sends the same unary request again and again with nghttp2's {@code h2load}, which leaves most of the machine to the server.
+ * Sends the same unary request repeatedly with nghttp2's {@code h2load}, which leaves most of the CPU to the server.
  *
- * <p>{@code h2load} checks only the HTTP status. So this class also checks that the store's revision has grown by one for each
- * write.
+ * <p>{@code h2load} checks only the HTTP status, so this class also checks that the store's revision has grown by one
+ * for each write.
  *
  * @param request a Put or a Range
- * @param json whether to ask the JSON gateway; without TLS it speaks only HTTP/1.1, so each stream gets its own connection
- * @param connections number of connections, spread over the members
- * @param streams number of requests in flight on each connection
- * @param perSecond requests a second; 0 for as many as possible. At a fixed rate, latencies of the first second are left out: they
- *     include the opening of the connections
+ * @param json whether to use the JSON gateway; without TLS it speaks only HTTP/1.1, so each stream gets its own
+ *     connection
+ * @param connections the number of connections, spread over the members
+ * @param streams the number of requests in flight on each connection
+ * @param perSecond requests per second; 0 for as many as possible. At a fixed rate, latencies of the first second are
+ *     excluded, because they include connection setup
  */
 record H2Load(
         String name,
@@ -78,7 +79,7 @@ record H2Load(
         return "/" + (readsOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getPutMethod()).getFullMethodName();
     }
 
-    /** The request behind gRPC's message prefix: not compressed, and its length. */
+    /** The request with gRPC's message prefix: the compression flag (off) and the length. */
     private byte[] grpcBody() {
         var bytes = request.toByteArray();
         return ByteBuffer.allocate(5 + bytes.length)
@@ -150,7 +151,8 @@ record H2Load(
         }
         double cpu = target.cpuSeconds() - cpuBefore;
         if (request instanceof PutRequest) {
-            // The revision may have grown by more, because the last requests were executed without an answer in time.
+            // The revision may have grown by more, because the last requests may have been applied after h2load stopped
+            // waiting.
             failed += Math.max(0, succeeded - (Workloads.revision(target) - revisionBefore));
         }
         int measured = perSecond > 0 ? seconds - 1 : seconds;

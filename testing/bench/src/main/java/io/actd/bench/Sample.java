@@ -11,9 +11,9 @@ import java.util.List;
  * @param p50Micros median latency in microseconds
  * @param p99Micros 99th percentile in microseconds
  * @param maxMicros longest latency in microseconds
- * @param cpuMicrosPerOp processor time of the server per operation in microseconds
+ * @param cpuMicrosPerOp CPU time of the server per operation in microseconds
  * @param residentMib resident memory afterwards
- * @param failed operations without a good answer
+ * @param failed operations without a successful response
  */
 record Sample(
         double perSecond,

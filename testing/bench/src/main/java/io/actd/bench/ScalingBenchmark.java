@@ -42,7 +42,7 @@ record ScalingBenchmark(int seconds, int warmUpSeconds) {
     /** @param stored whether the size is the number of keys in the store */
     private record Axis(String name, List<Integer> sizes, boolean stored, Step step) {}
 
-    /** Prints a table, and writes its picture as SVG. */
+    /** Prints a table and writes its chart as SVG. */
     void compare(
             ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd, Pattern only, Path picture, PrintStream out)
             throws Exception {
@@ -106,7 +106,7 @@ record ScalingBenchmark(int seconds, int warmUpSeconds) {
         return puts(n -> put(scattered(n, size), VALUE)).run(target, seconds);
     }
 
-    /** The connections take turns. */
+    /** The connections are used round-robin. */
     private Sample connections(ServerUnderTest target, int size) throws Exception {
         return new ClosedLoop<>("", KVGrpc.getPutMethod(), n -> put(n % KEYS, VALUE), size, IN_FLIGHT)
                 .run(target, seconds);

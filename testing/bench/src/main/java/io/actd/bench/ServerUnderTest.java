@@ -87,7 +87,7 @@ final class ServerUnderTest implements AutoCloseable {
         while (!tls
                 && callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT)
                         .isEmpty()) {
-            if (System.nanoTime() - begun > START_TIMEOUT_NANOS) throw new IOException(name + " answers no Put");
+            if (System.nanoTime() - begun > START_TIMEOUT_NANOS) throw new IOException(name + " did not accept a Put in time");
             pause(POLL_MILLIS);
         }
         startMillis = (System.nanoTime() - begun) / 1e6;
@@ -101,7 +101,7 @@ final class ServerUnderTest implements AutoCloseable {
         launch(() -> processes.forEach(ExternalMember::relaunch));
     }
 
-    /** The time from the last start of the processes until a Put was answered; with TLS, until a port was open. */
+    /** The time from the last start of the processes until a Put succeeded; with TLS, until a port was open. */
     double startMillis() {
         return startMillis;
     }
@@ -228,7 +228,7 @@ final class ServerUnderTest implements AutoCloseable {
         }
     }
 
-    /** The processor time of all members, in seconds. */
+    /** The CPU time of all members, in seconds. */
     double cpuSeconds() {
         double all = 0;
         for (var process : processes) {

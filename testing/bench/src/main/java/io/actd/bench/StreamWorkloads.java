@@ -84,7 +84,7 @@ final class StreamWorkloads {
         }
     }
 
-    /** Renews each lease on its own stream, again as soon as the answer comes. */
+    /** Renews each lease on its own stream, again as soon as the response arrives. */
     record KeepAlives(String name, int leases) implements Workload {
         @Override
         public Sample run(ServerUnderTest target, int seconds) throws Exception {

@@ -148,7 +148,7 @@ final class Workloads {
                 .build();
     }
 
-    /** Asks for all keys that {@link #key} makes with this prefix. */
+    /** A range request for all keys that {@link #key} creates with this prefix. */
     static RangeRequest.Builder range(String prefix) {
         return RangeRequest.newBuilder().setKey(key(prefix, 0)).setRangeEnd(ByteString.copyFromUtf8(prefix + ":"));
     }
@@ -194,7 +194,7 @@ final class Workloads {
                 .orElseThrow();
     }
 
-    /** Whether the member on this port leads. Waits until the member knows a leader. */
+    /** Whether the member on this port is the leader. Waits until the member knows a leader. */
     static boolean leads(ServerUnderTest target, int port) throws InterruptedException {
         for (int attempt = 0; attempt < 200; attempt++) {
             var status = target.callOnce(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
@@ -211,7 +211,7 @@ final class Workloads {
         return askAll(target, KVGrpc.getPutMethod(), n -> put(prefix, n), count, 200);
     }
 
-    /** Carries out Puts number 0 to {@code count} - 1, many in each transaction. */
+    /** Executes Puts number 0 to {@code count} - 1, batched into transactions. */
     static void fill(ServerUnderTest target, IntFunction<PutRequest> puts, int count) throws InterruptedException {
         askAll(target, KVGrpc.getTxnMethod(), n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
     }
@@ -254,7 +254,7 @@ final class Workloads {
             return;
         }
         client.ask(n, method, requests.apply(n), (answer, status) -> {
-            // Sends a failed request again, because all keys must be there afterwards.
+            // Retries a failed request, because all keys must exist afterwards.
             askNext(client, method, requests, answer == null ? n : n + step, step, count, ended);
         });
     }

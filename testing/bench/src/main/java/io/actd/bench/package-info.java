@@ -1,4 +1,4 @@
-/** Benchmarks of actd and etcd side by side, in one run on one machine. */
+/** Benchmarks of actd and etcd side by side, in one run on one host. */
 @NullMarked
 package io.actd.bench;
 
