@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests certificate and password authentication over TLS while members are killed and restarted (spec A-20 to A-26).
  */
 class AccessIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -41,28 +41,28 @@ class AccessIT {
     void certificates() {
         directory = servers.newDirectory();
         cluster = new SecureCluster(servers, directory);
-        for (var name : List.of("root", "alice", "nobody")) cluster.authority().issue(name, name);
+        for (var name : List.of("root", "alice", "nobody")) cluster.ca().issue(name, name);
     }
 
-    private ExternalCommand.Result etcdctl(List<String> endpoints, String certificate, String... words) {
+    private ExternalCommand.Result etcdctl(List<String> endpoints, String certificate, String... args) {
         var all = new ArrayList<>(List.of(
                 Etcd.binary("etcdctl"),
                 "--endpoints=" + String.join(",", endpoints),
                 "--cacert=" + directory.resolve("ca.crt"),
                 "--cert=" + directory.resolve(certificate + ".crt"),
                 "--key=" + directory.resolve(certificate + ".key")));
-        all.addAll(List.of(words));
+        all.addAll(List.of(args));
         return ExternalCommand.run(all, Map.of(), "");
     }
 
     /** Runs an etcdctl command as root, with the certificate alone. */
-    private void manage(String... words) {
-        var result = etcdctl(cluster.endpoints(), "root", words);
+    private void manage(String... args) {
+        var result = etcdctl(cluster.endpoints(), "root", args);
         assertEquals(0, result.exitCode(), result::all);
     }
 
     private static ServerProcess leader(List<ServerProcess> members) {
-        return Await.value("a leader", PATIENCE, () -> members.stream()
+        return Await.value("a leader", TIMEOUT, () -> members.stream()
                 .filter(member -> member.isAlive() && metrics(member).contains("\netcd_server_is_leader 1\n"))
                 .findFirst());
     }
@@ -78,7 +78,7 @@ class AccessIT {
 
     /** Puts the key; tries again while there is no leader. */
     private static void put(Client client, String key) {
-        Await.value(key + " is put", PATIENCE, () -> {
+        Await.value(key + " is put", TIMEOUT, () -> {
             try {
                 client.getKVClient().put(bytes(key), bytes("x")).get(10, TimeUnit.SECONDS);
                 return Optional.of(key);
@@ -89,7 +89,7 @@ class AccessIT {
     }
 
     @Test
-    void rights_hold_through_the_death_of_a_leader_and_a_restart() throws Exception {
+    void leaderKilledAndRestarted_permissionsStillApply() throws Exception {
         var audit = directory.resolve("audit.json");
         var members = cluster.start("--bcrypt-cost=4", "--audit-log=" + audit);
         manage("user", "add", "root:secret");
@@ -106,11 +106,11 @@ class AccessIT {
                         .build()) {
             put(byCertificate, "/app/a");
             put(byPassword, "/app/b");
-            var refused = assertThrows(ExecutionException.class, () -> byPassword
+            var rejected = assertThrows(ExecutionException.class, () -> byPassword
                     .getKVClient()
                     .put(bytes("/other"), bytes("x"))
                     .get(60, TimeUnit.SECONDS));
-            assertTrue(String.valueOf(refused).contains("permission denied"), refused::toString);
+            assertTrue(String.valueOf(rejected).contains("permission denied"), rejected::toString);
 
             var dead = leader(members);
             dead.kill9();
@@ -122,8 +122,8 @@ class AccessIT {
         }
         manage("role", "revoke-permission", "app", "--prefix=true", "/app/");
         for (var endpoint : cluster.endpoints()) { // every member denies access, even if it applied the change late
-            var answer = etcdctl(List.of(endpoint), "alice", "get", "/app/a");
-            assertTrue(answer.err().contains("permission denied"), answer::all);
+            var response = etcdctl(List.of(endpoint), "alice", "get", "/app/a");
+            assertTrue(response.err().contains("permission denied"), response::all);
         }
         manage("get", "/app/e");
         var written = Files.readString(audit);

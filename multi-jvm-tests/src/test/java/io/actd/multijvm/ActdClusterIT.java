@@ -44,14 +44,14 @@ class ActdClusterIT {
     @AfterEach
     void stop() {
         for (Process process : started) {
-            List<ProcessHandle> below = process.descendants().toList();
+            List<ProcessHandle> descendants = process.descendants().toList();
             process.destroyForcibly();
-            below.forEach(ProcessHandle::destroyForcibly);
+            descendants.forEach(ProcessHandle::destroyForcibly);
         }
     }
 
     @Test
-    void leaderIsKilled_writerGoesOn_watchMissesNothing() throws Exception {
+    void leaderKilled_writesContinueAndWatchMissesNothing() throws Exception {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no such script");
         // A test run in the background ignores SIGINT, and its child processes would inherit that.
         Process cluster = launch(
@@ -60,10 +60,10 @@ class ActdClusterIT {
         Await.until(
                 "all serve", TIMEOUT, () -> etcdctl(all, "endpoint", "health").exitCode() == 0);
         for (String name : NAMES) assertTrue(status(name).startsWith(name + " runs as "));
-        int place = leader(all);
-        String leader = NAMES.get(place);
+        int index = leader(all);
+        String leader = NAMES.get(index);
         List<String> others = new ArrayList<>(all);
-        others.remove(place);
+        others.remove(index);
 
         launch(
                 "watch.log",
@@ -84,7 +84,7 @@ class ActdClusterIT {
         assertEquals(leader + " is down", status(leader));
         for (int i = 2; i < 20; i++) put(others, "key" + i);
         assertEquals(0, command("start", leader).exitCode());
-        Await.until("it reads what it missed", TIMEOUT, () -> etcdctl(List.of(all.get(place)), "get", "key19")
+        Await.until("it reads what it missed", TIMEOUT, () -> etcdctl(List.of(all.get(index)), "get", "key19")
                 .out()
                 .equals("key19\nv\n"));
         assertTrue(command("start", leader).all().contains(leader + " runs already"));
@@ -101,20 +101,21 @@ class ActdClusterIT {
                 "every revision once");
         Await.until("equal hashes", TIMEOUT, () -> haveEqualHashes(all));
 
-        endByCtrlC(cluster);
+        stopWithSigint(cluster);
         for (String name : NAMES) assertEquals(name + " is down", status(name));
-        LogLines said = LogLines.of(dir.resolve("cluster.log"));
-        assertTrue(said.find(line -> line.startsWith(leader + " | ") && line.contains("ended with status 137"))
+        LogLines clusterLog = LogLines.of(dir.resolve("cluster.log"));
+        assertTrue(clusterLog
+                .find(line -> line.startsWith(leader + " | ") && line.contains("ended with status 137"))
                 .isPresent());
     }
 
     /** Sends SIGINT only to the script, which must stop the members itself. */
-    private static void endByCtrlC(Process cluster) throws InterruptedException {
-        List<ProcessHandle> below = cluster.descendants().toList();
+    private static void stopWithSigint(Process cluster) throws InterruptedException {
+        List<ProcessHandle> descendants = cluster.descendants().toList();
         ExternalCommand.run(List.of("kill", "-INT", Long.toString(cluster.pid())), Map.of(), "");
         assertTrue(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it ends");
         assertEquals(0, cluster.exitValue());
-        Await.until("nothing is left", TIMEOUT, () -> below.stream().noneMatch(ProcessHandle::isAlive));
+        Await.until("nothing is left", TIMEOUT, () -> descendants.stream().noneMatch(ProcessHandle::isAlive));
     }
 
     /** Puts the key; tries again until it succeeds. */
@@ -155,21 +156,21 @@ class ActdClusterIT {
                 .orElseThrow();
     }
 
-    private ExternalCommand.Result command(String... words) {
+    private ExternalCommand.Result command(String... args) {
         List<String> line = new ArrayList<>(List.of(SCRIPT, "--data", data()));
-        line.addAll(List.of(words));
+        line.addAll(List.of(args));
         return ExternalCommand.run(line, Map.of(), "");
     }
 
-    private static ExternalCommand.Result etcdctl(List<String> endpoints, String... words) {
+    private static ExternalCommand.Result etcdctl(List<String> endpoints, String... args) {
         List<String> line =
                 new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", String.join(",", endpoints)));
-        line.addAll(List.of(words));
+        line.addAll(List.of(args));
         return ExternalCommand.run(line, Map.of(), "");
     }
 
-    private Process launch(String log, String... words) throws IOException {
-        Process process = new ProcessBuilder(words)
+    private Process launch(String log, String... args) throws IOException {
+        Process process = new ProcessBuilder(args)
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve(log).toFile())
                 .start();

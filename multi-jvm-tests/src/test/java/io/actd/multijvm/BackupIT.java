@@ -22,23 +22,23 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs {@code actdctl backup run} as a separate process and kills it together with the server. */
 @Tag("soak")
 class BackupIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int WRITES = 2_000;
 
     @RegisterExtension
     final Servers servers = new Servers();
 
-    private static String tool(Object... words) {
+    private static String tool(Object... args) {
         var line = new ArrayList<>(List.of("../bin/actdctl", "backup"));
-        Stream.of(words).map(Object::toString).forEach(line::add);
+        Stream.of(args).map(Object::toString).forEach(line::add);
         var result = ExternalCommand.run(line, Map.of(), "");
         assertEquals(0, result.exitCode(), () -> line + ": " + result.all());
         return result.out();
     }
 
     private static Process save(ServerProcess member, Path backup) throws Exception {
-        var words = List.of("../bin/actdctl", "--endpoints", member.endpoint(), "backup", "run", backup.toString());
-        return new ProcessBuilder(words).inheritIO().start();
+        var args = List.of("../bin/actdctl", "--endpoints", member.endpoint(), "backup", "run", backup.toString());
+        return new ProcessBuilder(args).inheritIO().start();
     }
 
     /** The newest revision that can be restored from the backup. */
@@ -50,7 +50,7 @@ class BackupIT {
 
     /** Returns the last revision. */
     private static long write(ServerProcess member, int count) {
-        try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
             long revision = 0;
             for (int i = 0; i < count; i++) {
                 revision = client.put("key" + i % 100, "value " + i).getHeader().getRevision();
@@ -60,17 +60,17 @@ class BackupIT {
     }
 
     @Test
-    void whatWasSaved_isThereAfterASuddenEndOfAll() throws Exception {
+    void serverAndBackupKilled_savedRevisionIsRestorable() throws Exception {
         var member = servers.start();
         var backup = servers.newDirectory().resolve("backup");
         var saving = save(member, backup);
         try {
             long written = write(member, WRITES);
-            Await.seldom("the backup has revision " + written, PATIENCE, () -> saved(backup)
+            Await.pollSlowly("the backup has revision " + written, TIMEOUT, () -> saved(backup)
                     .filter(revision -> revision >= written));
-            List<?> pairs;
-            try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
-                pairs = client.all(written).getKvsList();
+            List<?> keyValues;
+            try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+                keyValues = client.all(written).getKvsList();
             }
             write(member, WRITES);
             saving.destroyForcibly();
@@ -90,9 +90,9 @@ class BackupIT {
                     "--initial-advertise-peer-urls",
                     config.peerUrl());
             try (var client =
-                    EtcdClient.connect(servers.launch(config).awaitReady().endpoint(), PATIENCE)) {
+                    EtcdClient.connect(servers.launch(config).awaitReady().endpoint(), TIMEOUT)) {
                 var restored = client.all(0);
-                assertEquals(pairs, restored.getKvsList());
+                assertEquals(keyValues, restored.getKvsList());
                 assertEquals(written, restored.getHeader().getRevision());
             }
         } finally {

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Pattern FOR_WANT_OF_A_LEADER =
+    private static final Pattern NO_LEADER_ERRORS =
             Pattern.compile("leader changed|no leader|request timed out|context deadline exceeded|unhealthy cluster");
 
     @RegisterExtension
@@ -65,13 +65,13 @@ class ClusterIT {
     private static Members cluster;
 
     @BeforeAll
-    static void found() {
+    static void bootstrap() {
         cluster = Members.start(SERVERS, 3);
     }
 
     /** After the last step no member of this cluster runs any more, so there is nothing to compare. */
     @AfterEach
-    void allHoldTheSame() {
+    void assertEqualHashes() {
         if (!cluster.running().isEmpty()) {
             cluster.awaitEqualHashes();
         }
@@ -85,7 +85,7 @@ class ClusterIT {
     // ctl.md §5, M-1, M-2
     @Test
     @Order(1)
-    void everyMember_knowsAllThree_andOneLeads() {
+    void afterBootstrap_allMembersAgreeOnMembershipAndLeader() {
         cluster.inOneTerm(() -> {
             for (ServerProcess member : cluster.members()) {
                 String list = out(member, "member", "list");
@@ -112,7 +112,7 @@ class ClusterIT {
 
     @Test
     @Order(2)
-    void whatIsPutAtOne_isReadAtEveryOther() {
+    void putAtOneMember_isReadableAtAll() {
         for (ServerProcess writer : cluster.members()) {
             String key = "by-" + writer.config().name();
             assertEquals("OK\n", out(writer, "put", key, "v"));
@@ -132,12 +132,12 @@ class ClusterIT {
     // MT-12
     @Test
     @Order(3)
-    void leadership_movesToTheMemberNamed() {
+    void moveLeader_transfersLeadershipToTarget() {
         ServerProcess deposed = Await.value("leadership moves", TIMEOUT, ClusterIT::moveLeader);
         cluster.inOneTerm(() -> {
-            ExternalCommand.Result refused =
+            ExternalCommand.Result assertStartFails =
                     etcdctl(deposed.endpoint(), "move-leader", Long.toHexString(Members.id(deposed)));
-            assertTrue(refused.all().contains("no leader endpoint given"), refused.all());
+            assertTrue(assertStartFails.all().contains("no leader endpoint given"), assertStartFails.all());
             try (EtcdClient client = EtcdClient.connect(deposed.endpoint())) {
                 MoveLeaderRequest back = MoveLeaderRequest.newBuilder()
                         .setTargetID(Members.id(deposed))
@@ -173,7 +173,7 @@ class ClusterIT {
     // the cluster survives the loss of a minority
     @Test
     @Order(4)
-    void killedLeader_isReplaced_andCatchesUp() {
+    void leaderKilled_isReplacedAndCatchesUp() {
         ServerProcess killed = cluster.leader();
         killed.kill9();
         ServerProcess survivor = cluster.running().get(0);
@@ -213,35 +213,35 @@ class ClusterIT {
     @Test
     @Order(6)
     @Tag("soak")
-    void newMember_joinsAsLearner_isPromoted_removed_andEnds() {
+    void newLearner_joinsIsPromotedAndExitsWhenRemoved() {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
         ExternalCommand.Result added = Await.value( // rejected as unhealthy while the peer connections are new (OP-55)
                 "a learner is added", TIMEOUT, () -> Optional.of(etcdctl(
                                 any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
                         .filter(result -> result.exitCode() == 0));
-        Matcher told = Pattern.compile("ETCD_INITIAL_CLUSTER=\"(.*)\"").matcher(added.out());
-        assertTrue(told.find(), added.out());
+        Matcher output = Pattern.compile("ETCD_INITIAL_CLUSTER=\"(.*)\"").matcher(added.out());
+        assertTrue(output.find(), added.out());
         String id = added.out().replaceAll("(?s)^Member +([0-9a-f]+) .*", "$1");
         assertTrue(out(any, "member", "list").contains(id + ", unstarted, , " + free.peerUrl() + ", , true"));
         for (ServerProcess member : cluster.running()) {
-            assertEquals(4, Await.answer("members", TIMEOUT, () -> membersToldBy(member, true)));
+            assertEquals(4, Await.retry("members", TIMEOUT, () -> memberCount(member, true)));
         }
         Await.until("a second learner is refused", TIMEOUT, () -> etcdctl(
                         any.endpoint(), "member", "add", "m5", "--learner", "--peer-urls=http://127.0.0.1:1")
                 .all()
                 .contains("etcdserver: too many learner members in cluster"));
 
-        ServerProcess first = SERVERS.launch(free.in(told.group(1), "m4", "--initial-cluster-state", "existing"));
+        ServerProcess first = SERVERS.launch(free.in(output.group(1), "m4", "--initial-cluster-state", "existing"));
         first.awaitReady();
         assertEquals("by-m1\nv\n", out(first, "get", "by-m1", "--consistency=s"));
-        String refused = etcdctl(first.endpoint(), "get", "by-m1").all();
-        assertTrue(refused.contains("etcdserver: rpc not supported for learner"), refused);
+        String assertStartFails = etcdctl(first.endpoint(), "get", "by-m1").all();
+        assertTrue(assertStartFails.contains("etcdserver: rpc not supported for learner"), assertStartFails);
         assertTrue(out(first, "endpoint", "status").contains(", false, true, "));
         String notReady = page(first, "/readyz");
         assertTrue(notReady.contains("[-]non_learner failed: not supported for learner"), notReady);
         ServerProcess learner =
-                withReadsOnLearners(first, free.in(told.group(1), "m4", "--learner-linearizable-reads"));
+                withReadsOnLearners(first, free.in(output.group(1), "m4", "--learner-linearizable-reads"));
         assertEquals("OK\n", out(any, "put", "read-by-the-learner", "v"));
         assertEquals("read-by-the-learner\nv\n", out(learner, "get", "read-by-the-learner"));
 
@@ -272,21 +272,23 @@ class ClusterIT {
     @Tag("soak")
     @Test
     @Order(7)
-    void membersThatDoNotFit_areRefused() {
+    void mismatchedInitialCluster_failsToStart() {
         String three = cluster.member(0).config().initialCluster();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
 
-        refused(
+        assertStartFails(
                 free.in(three + ",m4=" + free.peerUrl(), "m4", "--initial-cluster-state", "existing"),
                 "member count is unequal");
         ServerProcess down = cluster.follower();
         String without =
                 three.replace(down.config().name() + "=" + down.config().peerUrl(), "x=" + free.peerUrl());
-        refused(free.in(without, "x", "--initial-cluster-state", "existing"), "no match found for existing member");
-        refused(free.in(three, "m9"), "couldn't find local name \\\"m9\\\" in the initial cluster configuration");
-        refused(free.in("m1=http://127.0.0.1:1,m2=http://127.0.0.1:1", "m1"), "has duplicate url");
+        assertStartFails(
+                free.in(without, "x", "--initial-cluster-state", "existing"), "no match found for existing member");
+        assertStartFails(
+                free.in(three, "m9"), "couldn't find local name \\\"m9\\\" in the initial cluster configuration");
+        assertStartFails(free.in("m1=http://127.0.0.1:1,m2=http://127.0.0.1:1", "m1"), "has duplicate url");
         down.kill9();
-        refused(
+        assertStartFails(
                 down.config()
                         .with(
                                 free.dataDir(),
@@ -301,7 +303,7 @@ class ClusterIT {
     @Tag("soak")
     @Test
     @Order(8)
-    void memberOfAnotherToken_isNotHeard() {
+    void otherClusterToken_isRejectedByPeers() {
         ServerProcess down = cluster.follower();
         down.kill9();
         ServerProcess lost = SERVERS.launch(down.config()
@@ -321,7 +323,7 @@ class ClusterIT {
     @Tag("soak")
     @Test
     @Order(9)
-    void memberOnTheDataOfAnother_harmsNobody() {
+    void startedOnPeersDataDir_logsItAndClusterRecovers() {
         ServerProcess follower = cluster.follower();
         ServerProcess other = cluster.running().stream()
                 .filter(member -> member != follower && member != cluster.leader())
@@ -345,7 +347,7 @@ class ClusterIT {
     @Tag("soak")
     @Test
     @Order(10)
-    void lastMember_servesOldReads_andCanBeForcedToGoOnAlone() {
+    void quorumLost_servesSerializableReadsAndCanForceNewCluster() {
         ServerProcess survivor = cluster.follower();
         for (ServerProcess other : cluster.members()) {
             if (other != survivor) {
@@ -357,12 +359,12 @@ class ClusterIT {
                 .isPresent());
         assertEquals("by-m1\nv\n", out(survivor, "get", "by-m1", "--consistency=s"));
         assertEquals(1, etcdctl(survivor.endpoint(), "endpoint", "health").exitCode());
-        assertEquals(3, membersToldBy(survivor, false));
+        assertEquals(3, memberCount(survivor, false));
         assertEquals(
                 "UNAVAILABLE: etcdserver: request timed out",
-                assertThrows(StatusRuntimeException.class, () -> membersToldBy(survivor, true))
+                assertThrows(StatusRuntimeException.class, () -> memberCount(survivor, true))
                         .getMessage());
-        refusesWhatRequiresALeader(survivor);
+        assertRequireLeaderCallsFail(survivor);
 
         survivor.kill9();
         var copy = SERVERS.newDirectory().resolve("copy");
@@ -389,7 +391,7 @@ class ClusterIT {
         return change.exitCode() == 0 || change.all().contains(ifBefore);
     }
 
-    private static void refused(ServerConfig config, String text) {
+    private static void assertStartFails(ServerConfig config, String text) {
         ServerProcess process = SERVERS.launch(config);
         assertEquals(1, process.awaitExit(), () -> process.log().tail(20));
         assertTrue(process.log().find(line -> line.contains(text)).isPresent(), () -> process.log()
@@ -404,7 +406,7 @@ class ClusterIT {
         return again;
     }
 
-    private static int membersToldBy(ServerProcess member, boolean linearizable) {
+    private static int memberCount(ServerProcess member, boolean linearizable) {
         try (EtcdClient client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
             MemberListRequest list =
                     MemberListRequest.newBuilder().setLinearizable(linearizable).build();
@@ -413,7 +415,7 @@ class ClusterIT {
     }
 
     // MD-2
-    private static void refusesWhatRequiresALeader(ServerProcess member) {
+    private static void assertRequireLeaderCallsFail(ServerProcess member) {
         Metadata required = new Metadata();
         required.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
@@ -426,19 +428,19 @@ class ClusterIT {
             WatchCreateRequest create = WatchCreateRequest.newBuilder()
                     .setKey(EtcdClient.bytes("by-m1"))
                     .build();
-            refusesForWantOfALeader(channel, KVGrpc.getRangeMethod(), range);
-            refusesForWantOfALeader(
+            assertNoLeaderError(channel, KVGrpc.getRangeMethod(), range);
+            assertNoLeaderError(
                     channel,
                     WatchGrpc.getWatchMethod(),
                     WatchRequest.newBuilder().setCreateRequest(create).build());
-            refusesForWantOfALeader(
+            assertNoLeaderError(
                     channel,
                     LeaseGrpc.getLeaseKeepAliveMethod(),
                     LeaseKeepAliveRequest.newBuilder().setID(1).build());
         }
     }
 
-    private static <Q, R> void refusesForWantOfALeader(Channel channel, MethodDescriptor<Q, R> method, Q request) {
+    private static <Q, R> void assertNoLeaderError(Channel channel, MethodDescriptor<Q, R> method, Q request) {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertEquals(
                 "UNAVAILABLE: etcdserver: no leader",
@@ -458,7 +460,7 @@ class ClusterIT {
         return Await.value(String.join(" ", command), TIMEOUT, () -> {
             ExternalCommand.Result result = etcdctl(member.endpoint(), command);
             boolean again = result.exitCode() != 0
-                    && FOR_WANT_OF_A_LEADER.matcher(result.all()).find();
+                    && NO_LEADER_ERRORS.matcher(result.all()).find();
             if (!again) {
                 assertEquals(0, result.exitCode(), result::all);
             }
@@ -472,8 +474,8 @@ class ClusterIT {
     }
 
     private static ExternalCommand.Result etcdctl(String endpoints, String... command) {
-        List<String> words = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", endpoints));
-        words.addAll(List.of(command));
-        return ExternalCommand.run(words, Map.of(), "");
+        List<String> args = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", endpoints));
+        args.addAll(List.of(command));
+        return ExternalCommand.run(args, Map.of(), "");
     }
 }

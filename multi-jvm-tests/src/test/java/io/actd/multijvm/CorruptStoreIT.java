@@ -37,13 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CorruptStoreIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY = "balance";
-    private static final String REFUSED = "etcdserver: the data of this member is corrupt, it is being replaced";
+    private static final String CORRUPT_ERROR = "etcdserver: the data of this member is corrupt, it is being replaced";
 
     @RegisterExtension
     final Servers servers = new Servers();
 
     @Test
-    void memberWithAnotherValue_isNamed_stopsAnswering_andGetsTheRightOneFromTheOthers() throws IOException {
+    void divergentValue_memberIsReportedAndRepairedFromPeers() throws IOException {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "in etcd the operator has to replace the member");
         Members cluster =
@@ -58,11 +58,11 @@ class CorruptStoreIT {
         corrupt.restart();
 
         try (EtcdClient client = EtcdClient.connect(corrupt.endpoint())) {
-            awaitAnswer(client, "999");
+            awaitLocalRead(client, "999");
             client.compact(revision);
-            awaitAnswer(client, REFUSED);
+            awaitLocalRead(client, CORRUPT_ERROR);
             Members.put(cluster.leader(), "meanwhile", "writes go on");
-            awaitAnswer(client, "100");
+            awaitLocalRead(client, "100");
         }
         assertEquals("writes go on", Members.get(corrupt, "meanwhile"));
         cluster.awaitEqualHashes();
@@ -74,31 +74,31 @@ class CorruptStoreIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"--corrupt-check-time=1s", "--feature-gates=InitialCorruptCheck=true"})
-    void otherChecks_needNoCompaction(String flag) throws IOException {
+    void periodicOrInitialCheck_repairsWithoutCompaction(String flag) throws IOException {
         ServerProcess corrupt = stoppedFollower(flag);
         change(corrupt.config().dataDir().resolve("member/snap"), "999");
         try (EtcdClient client = EtcdClient.connect(corrupt.restart().endpoint())) {
-            awaitAnswer(client, "100");
+            awaitLocalRead(client, "100");
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void memberWithADamagedTable_getsItsDataFromTheOthers(boolean hasNewestRevision) throws IOException {
+    void corruptSstFile_memberIsRepairedFromPeers(boolean hasNewestRevision) throws IOException {
         Assumptions.assumeTrue(System.getenv("ETCD_BACKEND") == null, "this is about the files of LevelDB");
-        ServerProcess damaged = stoppedFollower();
-        damaged.restart(); // a restart writes an SST file
-        if (!hasNewestRevision) Members.put(damaged, "later", "1");
-        damaged.terminate();
-        var revisions = damaged.config().dataDir().resolve("member/snap/db/revisions");
+        ServerProcess corrupted = stoppedFollower();
+        corrupted.restart(); // a restart writes an SST file
+        if (!hasNewestRevision) Members.put(corrupted, "later", "1");
+        corrupted.terminate();
+        var revisions = corrupted.config().dataDir().resolve("member/snap/db/revisions");
         try (var tables = Files.newDirectoryStream(revisions, "*.sst")) {
             var table = tables.iterator().next();
             var content = Files.readAllBytes(table);
             content[content.length / 4] ^= 1;
             Files.write(table, content);
         }
-        assertEquals("100", Members.get(damaged.restart(), KEY));
-        assertTrue(damaged.log().find(line -> line.contains("checksum")).isPresent());
+        assertEquals("100", Members.get(corrupted.restart(), KEY));
+        assertTrue(corrupted.log().find(line -> line.contains("checksum")).isPresent());
     }
 
     private ServerProcess stoppedFollower(String... flags) {
@@ -113,20 +113,20 @@ class CorruptStoreIT {
     }
 
     /** Polls often, because a small store is replaced within seconds. */
-    private static void awaitAnswer(EtcdClient client, String expected) {
-        Await.until(expected, TIMEOUT, () -> expected.equals(localAnswer(client)));
+    private static void awaitLocalRead(EtcdClient client, String expected) {
+        Await.until(expected, TIMEOUT, () -> expected.equals(localRead(client)));
     }
 
     /** The result of a serializable read of the key: its value, or the error text. */
-    private static String localAnswer(EtcdClient client) {
+    private static String localRead(EtcdClient client) {
         var local = RangeRequest.newBuilder().setKey(EtcdClient.bytes(KEY)).setSerializable(true);
         try {
             return client.call(KVGrpc.getRangeMethod(), local.build())
                     .getKvs(0)
                     .getValue()
                     .toStringUtf8();
-        } catch (StatusRuntimeException refused) {
-            return String.valueOf(refused.getStatus().getDescription());
+        } catch (StatusRuntimeException rejected) {
+            return String.valueOf(rejected.getStatus().getDescription());
         }
     }
 
@@ -138,13 +138,13 @@ class CorruptStoreIT {
             store = directories.findFirst().orElseThrow();
         }
         try (var engine = BackendFactory.NATIVE.open(store, environment);
-                var rows = engine.scan(Bucket.KEY, new byte[0], null)) {
+                var records = engine.scan(Bucket.KEY, new byte[0], null)) {
             var changed = new WriteBatch();
-            while (rows.next()) {
-                var pair = KeyValue.parseFrom(rows.value());
-                if (!pair.getKey().toStringUtf8().equals(KEY)) continue;
-                var other = pair.toBuilder().setValue(EtcdClient.bytes(value));
-                changed.put(Bucket.KEY, rows.key(), other.build().toByteArray());
+            while (records.next()) {
+                var keyValue = KeyValue.parseFrom(records.value());
+                if (!keyValue.getKey().toStringUtf8().equals(KEY)) continue;
+                var other = keyValue.toBuilder().setValue(EtcdClient.bytes(value));
+                changed.put(Bucket.KEY, records.key(), other.build().toByteArray());
             }
             engine.write(changed, true);
         }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CrashIT {
     private static final int CYCLES = FaultCluster.times(6);
     private static final long SEED = FaultCluster.seed();
-    private static final int LEAST_WRITES = 100;
+    private static final int MIN_WRITES = 100;
     private static final int MORE_WRITES = 400;
     private static final int IN_FLIGHT = 8;
 
@@ -42,7 +42,7 @@ class CrashIT {
 
     private int kills;
 
-    private record Alone(ServerProcess process) implements ServerEndpoint {
+    private record SingleMember(ServerProcess process) implements ServerEndpoint {
         @Override
         public EtcdClient connect() {
             return EtcdClient.connect(process.endpoint());
@@ -58,42 +58,42 @@ class CrashIT {
     @Tag("soak")
     @Test
     void killedUnderLoad_losesNothingAndRepeatsNothing() {
-        Alone server = new Alone(servers.start());
-        Load load = Load.start(List.of(server), new HistoryRecorder(), SEED).crowd(IN_FLIGHT);
+        SingleMember server = new SingleMember(servers.start());
+        Load load = Load.start(List.of(server), new HistoryRecorder(), SEED).addConcurrentRequests(IN_FLIGHT);
         boolean passed = false;
         try {
-            killAgainAndAgain(server, load);
-            judge(server, load);
+            killRepeatedly(server, load);
+            checkHistory(server, load);
             passed = true;
         } finally {
-            TestCounters.addRun(passed, load.recording().count());
+            TestCounters.addRun(passed, load.recorder().count());
             TestCounters.add("killed", kills);
         }
     }
 
-    private void killAgainAndAgain(Alone server, Load load) {
+    private void killRepeatedly(SingleMember server, Load load) {
         SplittableRandom random = new SplittableRandom(SEED);
         while (kills < CYCLES) {
-            load.awaitWrites(LEAST_WRITES + random.nextInt(MORE_WRITES));
+            load.awaitWrites(MIN_WRITES + random.nextInt(MORE_WRITES));
             assertEquals(ServerProcess.KILLED, server.process().kill9(), "the member exited before it was killed");
             kills++;
             server.process().restart();
         }
     }
 
-    private void judge(Alone server, Load load) {
-        HistoryVerifier verdict = HistoryVerifier.on(load);
-        System.out.printf("crash: %d cycles, %s, seed %d%n", kills, verdict.figures(), SEED);
-        assertEquals(List.of(), verdict.problems());
+    private void checkHistory(SingleMember server, Load load) {
+        HistoryVerifier verifier = HistoryVerifier.verify(load);
+        System.out.printf("crash: %d cycles, %s, seed %d%n", kills, verifier.summary(), SEED);
+        assertEquals(List.of(), verifier.problems());
         try (EtcdClient client = server.connect()) {
-            assertEquals(verdict.pairs(), pairs(client, verdict.lastRevision()));
-            assertEquals(verdict.hash(), client.hashKv(verdict.lastRevision()).getHash());
-            List<Event> left = verdict.logBehindCompaction();
-            assertEquals(left, watch(client, verdict.compacted() + 1, left.size()));
+            assertEquals(verifier.keyValues(), keyValues(client, verifier.lastRevision()));
+            assertEquals(verifier.hash(), client.hashKv(verifier.lastRevision()).getHash());
+            List<Event> left = verifier.logAfterCompaction();
+            assertEquals(left, watch(client, verifier.compacted() + 1, left.size()));
         }
     }
 
-    private static List<KeyValue> pairs(EtcdClient client, long revision) {
+    private static List<KeyValue> keyValues(EtcdClient client, long revision) {
         RangeRequest all = RangeRequest.newBuilder()
                 .setKey(KeyRange.ZERO)
                 .setRangeEnd(KeyRange.ZERO)
@@ -102,7 +102,7 @@ class CrashIT {
         return client.call(KVGrpc.getRangeMethod(), all).getKvsList();
     }
 
-    private static List<Event> watch(EtcdClient client, long revision, int howMany) {
+    private static List<Event> watch(EtcdClient client, long revision, int count) {
         try (DuplexStream<WatchRequest, WatchResponse> watch =
                 DuplexStream.open(client.channel(), WatchGrpc.getWatchMethod())) {
             watch.send(WatchRequest.newBuilder()
@@ -112,14 +112,14 @@ class CrashIT {
                             .setStartRevision(revision))
                     .build());
             Await.until(
-                    "full watch", Duration.ofSeconds(20), () -> events(watch).size() >= howMany);
-            return events(watch).subList(0, howMany);
+                    "full watch", Duration.ofSeconds(20), () -> events(watch).size() >= count);
+            return events(watch).subList(0, count);
         }
     }
 
     private static List<Event> events(DuplexStream<WatchRequest, WatchResponse> watch) {
-        return watch.answers().stream()
-                .flatMap(answer -> answer.getEventsList().stream())
+        return watch.responses().stream()
+                .flatMap(response -> response.getEventsList().stream())
                 .toList();
     }
 }

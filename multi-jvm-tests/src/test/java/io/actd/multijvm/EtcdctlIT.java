@@ -74,29 +74,42 @@ class EtcdctlIT {
     @Order(2)
     void keyCommands_printTheSame() {
         for (String format : List.of("simple", "json", "fields")) {
-            play("", "put", "k1", "v1", "-w", format);
-            play("", "put", "k1", "v2", "--prev-kv", "-w", format);
-            play("piped", "put", "k2", "-w", format);
-            play("", "put", "k1", "--ignore-value", "-w", format);
-            play("", "put", "k1", "--lease", "123", "v", "-w", format);
-            play("", "get", "k1", "-w", format);
-            play("", "get", "k", "--prefix", "-w", format);
-            play("", "get", "k", "--prefix", "--limit", "1", "--order", "DESCEND", "--sort-by", "MODIFY", "-w", format);
-            play("", "get", "k1", "--rev", "2", "-w", format);
-            play("", "get", "k1", "--rev", "4000", "-w", format);
-            play("", "get", "k", "--from-key", "--keys-only", "-w", format);
-            play("", "get", "none", "--consistency", "s", "-w", format);
-            play("value(\"k1\") = \"v2\"\n\nput a \"1\"\nget k1\ndel k2\n\nput a \"2\"\n\n", "txn", "-w", format);
-            play("ver(\"none\") > \"0\"\n\nput a \"1\"\n\nget k1\n\n", "txn", "-w", format);
-            play("\n\nput a \"1\"\nput a \"2\"\n\n\n", "txn", "-w", format);
-            play("", "del", "k", "--prefix", "--prev-kv", "-w", format);
-            play("", "del", "none", "-w", format);
+            assertSameOutput("", "put", "k1", "v1", "-w", format);
+            assertSameOutput("", "put", "k1", "v2", "--prev-kv", "-w", format);
+            assertSameOutput("piped", "put", "k2", "-w", format);
+            assertSameOutput("", "put", "k1", "--ignore-value", "-w", format);
+            assertSameOutput("", "put", "k1", "--lease", "123", "v", "-w", format);
+            assertSameOutput("", "get", "k1", "-w", format);
+            assertSameOutput("", "get", "k", "--prefix", "-w", format);
+            assertSameOutput(
+                    "",
+                    "get",
+                    "k",
+                    "--prefix",
+                    "--limit",
+                    "1",
+                    "--order",
+                    "DESCEND",
+                    "--sort-by",
+                    "MODIFY",
+                    "-w",
+                    format);
+            assertSameOutput("", "get", "k1", "--rev", "2", "-w", format);
+            assertSameOutput("", "get", "k1", "--rev", "4000", "-w", format);
+            assertSameOutput("", "get", "k", "--from-key", "--keys-only", "-w", format);
+            assertSameOutput("", "get", "none", "--consistency", "s", "-w", format);
+            assertSameOutput(
+                    "value(\"k1\") = \"v2\"\n\nput a \"1\"\nget k1\ndel k2\n\nput a \"2\"\n\n", "txn", "-w", format);
+            assertSameOutput("ver(\"none\") > \"0\"\n\nput a \"1\"\n\nget k1\n\n", "txn", "-w", format);
+            assertSameOutput("\n\nput a \"1\"\nput a \"2\"\n\n\n", "txn", "-w", format);
+            assertSameOutput("", "del", "k", "--prefix", "--prev-kv", "-w", format);
+            assertSameOutput("", "del", "none", "-w", format);
         }
-        play("", "compaction", "5");
-        play("", "compaction", "5");
-        play("", "compaction", "50000");
-        play("", "get", "k1", "--rev", "4");
-        play("", "put", "", "v");
+        assertSameOutput("", "compaction", "5");
+        assertSameOutput("", "compaction", "5");
+        assertSameOutput("", "compaction", "50000");
+        assertSameOutput("", "get", "k1", "--rev", "4");
+        assertSameOutput("", "put", "", "v");
     }
 
     // ctl.md §3
@@ -118,8 +131,8 @@ class EtcdctlIT {
                     List.of("timetolive"))) {
                 compare(run(server, "", lease(command, ours, format)), run(etcd, "", lease(command, theirs, format)));
             }
-            play("", "lease", "list", "-w", format);
-            play("", "get", "lk", "-w", format);
+            assertSameOutput("", "lease", "list", "-w", format);
+            assertSameOutput("", "get", "lk", "-w", format);
         }
     }
 
@@ -128,17 +141,17 @@ class EtcdctlIT {
     @Order(4)
     void clusterCommands_printTheSameShape() {
         for (String format : List.of("simple", "json", "fields")) {
-            play("", "endpoint", "hashkv", "-w", format);
-            play("", "endpoint", "status", "-w", format);
-            play("", "member", "list", "-w", format);
-            play("", "endpoint", "health", "-w", format);
-            play("", "alarm", "list", "-w", format);
+            assertSameOutput("", "endpoint", "hashkv", "-w", format);
+            assertSameOutput("", "endpoint", "status", "-w", format);
+            assertSameOutput("", "member", "list", "-w", format);
+            assertSameOutput("", "endpoint", "health", "-w", format);
+            assertSameOutput("", "alarm", "list", "-w", format);
         }
-        play("", "alarm", "disarm");
-        play("", "endpoint", "status", "-w", "table");
-        play("", "check", "perf", "--load", "nonsense");
-        play("", "defrag");
-        play("", "lock", "job", "--", "echo", "held");
+        assertSameOutput("", "alarm", "disarm");
+        assertSameOutput("", "endpoint", "status", "-w", "table");
+        assertSameOutput("", "check", "perf", "--load", "nonsense");
+        assertSameOutput("", "defrag");
+        assertSameOutput("", "lock", "job", "--", "echo", "held");
     }
 
     // ctl.md §2 watch
@@ -150,15 +163,15 @@ class EtcdctlIT {
             String theirs = watched(etcd, format);
             assertEquals(theirs, ours);
         }
-        play("", "watch", "foo", "--rev", "2"); // compacted: exit code and text
+        assertSameOutput("", "watch", "foo", "--rev", "2"); // compacted: exit code and text
     }
 
     @Test
     @Order(6)
-    void makeMirror_copiesWhatIsThere_andWhatComes() throws IOException {
+    void makeMirror_copiesExistingAndNewKeys() throws IOException {
         run(server, "", "put", "from/1", "one");
         Process mirror = new ProcessBuilder(
-                        words(server, "make-mirror", "--prefix", "from/", "--dest-prefix", "to/", server.endpoint()))
+                        args(server, "make-mirror", "--prefix", "from/", "--dest-prefix", "to/", server.endpoint()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -180,7 +193,7 @@ class EtcdctlIT {
     private static String watched(ServerProcess of, String format) throws IOException {
         Path output = SERVERS.newDirectory().resolve("watch.out");
         LogLines lines = LogLines.of(output);
-        Process watch = new ProcessBuilder(words(of, "watch", "w", "--prefix", "--prev-kv", "-w", format))
+        Process watch = new ProcessBuilder(args(of, "watch", "w", "--prefix", "--prev-kv", "-w", format))
                 .redirectOutput(output.toFile())
                 .start();
         try {
@@ -214,14 +227,14 @@ class EtcdctlIT {
     }
 
     private static String[] lease(List<String> command, String id, String format) {
-        List<String> words = new ArrayList<>(command);
-        words.add(0, "lease");
-        words.addAll(List.of(id, "-w", format));
-        return words.toArray(String[]::new);
+        List<String> args = new ArrayList<>(command);
+        args.add(0, "lease");
+        args.addAll(List.of(id, "-w", format));
+        return args.toArray(String[]::new);
     }
 
     /** Runs the command on both servers; output and exit code must match. */
-    private static void play(String input, String... command) {
+    private static void assertSameOutput(String input, String... command) {
         compare(run(server, input, command), run(etcd, input, command));
     }
 
@@ -236,13 +249,13 @@ class EtcdctlIT {
     }
 
     private static Run run(ServerProcess of, String input, String... command) {
-        return new Run(List.of(command), of, ExternalCommand.run(words(of, command), Map.of(), input));
+        return new Run(List.of(command), of, ExternalCommand.run(args(of, command), Map.of(), input));
     }
 
-    private static List<String> words(ServerProcess of, String... command) {
-        List<String> words = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", of.endpoint()));
-        words.addAll(List.of(command));
-        return words;
+    private static List<String> args(ServerProcess of, String... command) {
+        List<String> args = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", of.endpoint()));
+        args.addAll(List.of(command));
+        return args;
     }
 
     private record Run(List<String> command, ServerProcess of, ExternalCommand.Result result) {

@@ -39,20 +39,20 @@ class FirstStartIT {
     final Servers servers = new Servers();
 
     @BeforeEach
-    void onlyOurs() {
+    void assumeActd() {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd's first start cannot always be repeated");
     }
 
     @Tag("soak")
     @Test
-    void aloneAndKilledAtAnyMoment_nextStartServes() {
-        long wholeNanos = lengthOfAStart();
+    void singleMemberKilledAtAnyMoment_nextStartServes() {
+        long wholeNanos = startupNanos();
         int moments = FaultCluster.times(4);
         for (int i = 0; i < moments; i++) {
             ServerProcess member = servers.launch(servers.configure(ServerUnderTest.underTest()));
             killAfter(member, wholeNanos * (2 * i + 1) / (2 * moments));
-            serves(member.restart());
+            assertServes(member.restart());
             servers.closeAll();
         }
     }
@@ -68,18 +68,18 @@ class FirstStartIT {
                 "backend-after-flush"
             })
     @Tag("soak")
-    void aloneAndKilledAtAStep_nextStartServes(String failpoint) {
+    void singleMemberKilledAtFailpoint_nextStartServes(String failpoint) {
         ServerConfig config = servers.configure(ServerUnderTest.underTest());
         ServerProcess dying =
                 servers.launch(config.withEnvironment(FailpointSchedule.environment(failpoint + "=halt")));
         assertEquals(ServerProcess.KILLED, dying.awaitExit(), failpoint);
-        serves(servers.launch(config).awaitReady());
+        assertServes(servers.launch(config).awaitReady());
     }
 
     @Tag("soak")
     @Test
-    void founderKilledAtAnyMoment_clusterIsFounded() {
-        long wholeNanos = lengthOfAStart() * 2; // three at once take longer
+    void initialMemberKilledAtAnyMoment_clusterBootstraps() {
+        long wholeNanos = startupNanos() * 2; // three at once take longer
         int moments = FaultCluster.times(1);
         for (int i = 0; i < moments; i++) {
             Members cluster = Members.launch(servers, 3);
@@ -87,7 +87,7 @@ class FirstStartIT {
             killAfter(killed, wholeNanos * (2 * i + 1) / (2 * moments));
             killed.relaunch();
             cluster.members().forEach(ServerProcess::awaitReady);
-            cluster.members().forEach(FirstStartIT::serves);
+            cluster.members().forEach(FirstStartIT::assertServes);
             servers.closeAll();
         }
     }
@@ -96,7 +96,7 @@ class FirstStartIT {
     @Tag("soak")
     @Test
     void joiningMemberKilledAtAnyMoment_joinsAndVotes() {
-        long wholeNanos = lengthOfAStart();
+        long wholeNanos = startupNanos();
         String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};
         ServerProcess first = servers.start(shortLog);
         for (int i = 0; i < 50; i++) {
@@ -112,7 +112,7 @@ class FirstStartIT {
             joining.restart();
             promote(first, id);
             joining.kill9(); // it is a voter now, but may not know it yet
-            serves(joining.restart());
+            assertServes(joining.restart());
             Members.awaitEqualHashes(List.of(first, joining));
             remove(first, id);
             joining.awaitExit();
@@ -134,11 +134,11 @@ class FirstStartIT {
     }
 
     /** Measures the second start, because the first runs with a cold page cache. */
-    private long lengthOfAStart() {
+    private long startupNanos() {
         servers.start();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         servers.start();
-        long took = System.nanoTime() - begun;
+        long took = System.nanoTime() - startNanos;
         servers.closeAll();
         return took;
     }
@@ -149,7 +149,7 @@ class FirstStartIT {
         starting.kill9();
     }
 
-    private static void serves(ServerProcess member) {
+    private static void assertServes(ServerProcess member) {
         Members.put(member, "started", "again");
         assertEquals("again", Members.get(member, "started"));
     }
@@ -169,21 +169,21 @@ class FirstStartIT {
     private static void promote(ServerProcess at, long id) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(id).build();
-        untilDone(at, ClusterGrpc.getMemberPromoteMethod(), request, "can only promote a learner member");
+        retryUntilDone(at, ClusterGrpc.getMemberPromoteMethod(), request, "can only promote a learner member");
     }
 
     private static void remove(ServerProcess at, long id) {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
-        untilDone(at, ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
+        retryUntilDone(at, ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
     }
 
     /**
      * Retries until the change is made. {@code alreadyDone} is the error text that means an earlier attempt made it.
      */
-    private static <Q, R> void untilDone(
+    private static <Q, R> void retryUntilDone(
             ServerProcess at, MethodDescriptor<Q, R> method, Q request, String alreadyDone) {
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
-            Await.seldom(method.getBareMethodName(), TIMEOUT, () -> {
+            Await.pollSlowly(method.getBareMethodName(), TIMEOUT, () -> {
                 try {
                     return Optional.of(client.call(method, request));
                 } catch (StatusRuntimeException e) {

@@ -68,7 +68,7 @@ class FullHeapIT {
     private final AtomicInteger puts = new AtomicInteger();
 
     @Test
-    void memberFullOfLongKeys_restarts_andAcceptsWritesAfterDeleteAndCompact() {
+    void memberFullOfLongKeys_restartsAndAcceptsWritesAfterCompaction() {
         var cluster = Members.start(servers, SMALL_HEAP, 1);
         var member = cluster.member(0);
         fill(member, Shape.LONG_KEYS, 1);
@@ -80,7 +80,7 @@ class FullHeapIT {
     @Tag("soak")
     @ParameterizedTest
     @EnumSource
-    void fullCluster_installsASnapshot_restarts_isBackedUp_andEmptied(Shape shape) {
+    void fullCluster_survivesSnapshotRestartBackupAndDelete(Shape shape) {
         var cluster = Members.start(servers, SMALL_HEAP, 3, "--snapshot-catchup-entries=10");
         var leader = cluster.leader();
         var follower = cluster.follower();
@@ -91,8 +91,7 @@ class FullHeapIT {
             cluster.awaitEqualHashes();
             follower.kill9();
             // Enough for the leader to release the WAL segments that the follower needs.
-            for (int i = 0; i < 150; i++)
-                Await.answer("a put", TIMEOUT, () -> client.put("large", "v".repeat(1 << 20)));
+            for (int i = 0; i < 150; i++) Await.retry("a put", TIMEOUT, () -> client.put("large", "v".repeat(1 << 20)));
             fill(leader, shape, 1);
         }
         if (shape == Shape.LEASED_KEYS) assertTrue(puts.get() > 1_000_000, puts + " keys");
@@ -116,7 +115,7 @@ class FullHeapIT {
     private static void restart(List<ServerProcess> members) {
         members.forEach(ServerProcess::relaunch);
         for (var member : members) {
-            Await.seldom("a restart", TIMEOUT, () -> {
+            Await.pollSlowly("a restart", TIMEOUT, () -> {
                 assertTrue(member.isAlive());
                 return Members.status(member);
             });
@@ -155,7 +154,7 @@ class FullHeapIT {
         try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
             var all = DeleteRangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
             var deleted =
-                    Await.answer("the delete", TIMEOUT, () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
+                    Await.retry("the delete", TIMEOUT, () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
             client.compact(deleted.getHeader().getRevision());
             for (var member : cluster.members()) {
                 Await.until("free memory", TIMEOUT, () -> used(member) < 0.01);

@@ -84,13 +84,13 @@ class JetcdIT {
         PutResponse second = get(client.getKVClient()
                 .put(bytes("k"), bytes("two"), PutOption.builder().withPrevKV().build()));
 
-        KeyValue pair = get(client.getKVClient().get(bytes("k"))).getKvs().get(0);
+        KeyValue keyValue = get(client.getKVClient().get(bytes("k"))).getKvs().get(0);
         assertEquals(first.getHeader().getRevision() + 1, second.getHeader().getRevision());
         assertEquals("one", text(second.getPrevKv().getValue()));
-        assertEquals("two", text(pair.getValue()));
-        assertEquals(first.getHeader().getRevision(), pair.getCreateRevision());
-        assertEquals(second.getHeader().getRevision(), pair.getModRevision());
-        assertEquals(2, pair.getVersion());
+        assertEquals("two", text(keyValue.getValue()));
+        assertEquals(first.getHeader().getRevision(), keyValue.getCreateRevision());
+        assertEquals(second.getHeader().getRevision(), keyValue.getModRevision());
+        assertEquals(2, keyValue.getVersion());
     }
 
     // spec RG-5…RG-12
@@ -158,7 +158,7 @@ class JetcdIT {
 
     // spec D-1…D-3
     @Test
-    void delete_returnsWhatWasThere() {
+    void delete_returnsPreviousKeyValues() {
         put("d1", "one");
         long revision = put("d2", "two").getHeader().getRevision();
 
@@ -172,14 +172,16 @@ class JetcdIT {
         assertEquals(revision + 1, deleted.getHeader().getRevision());
         assertEquals(
                 List.of("one", "two"),
-                deleted.getPrevKvs().stream().map(pair -> text(pair.getValue())).toList());
+                deleted.getPrevKvs().stream()
+                        .map(keyValue -> text(keyValue.getValue()))
+                        .toList());
         assertEquals(0, nothing.getDeleted());
         assertEquals(revision + 1, nothing.getHeader().getRevision());
     }
 
     // spec TX-7, TX-13, TX-14
     @Test
-    void txn_takesTheBranchItsComparesSay() {
+    void txn_runsBranchSelectedByCompares() {
         put("t", "old");
         Cmp isOld = new Cmp(bytes("t"), Cmp.Op.EQUAL, CmpTarget.value(bytes("old")));
         Cmp missing = new Cmp(bytes("t2"), Cmp.Op.EQUAL, CmpTarget.createRevision(0));
@@ -207,27 +209,27 @@ class JetcdIT {
 
     // spec TX-2…TX-4; errors.md §1
     @Test
-    void refusals_carryEtcdsTexts() {
+    void invalidRequests_failWithEtcdErrorTexts() {
         Op put = Op.put(bytes("same"), bytes("v"), PutOption.DEFAULT);
         Op[] tooMany = IntStream.range(0, 129)
                 .mapToObj(i -> Op.put(bytes("k" + i), bytes("v"), PutOption.DEFAULT))
                 .toArray(Op[]::new);
 
-        assertRefused(
+        assertRejected(
                 "etcdserver: duplicate key given in txn request",
                 client.getKVClient().txn().Then(put, put).commit());
-        assertRefused(
+        assertRejected(
                 "etcdserver: too many operations in txn request",
                 client.getKVClient().txn().Then(tooMany).commit());
-        assertRefused("etcdserver: key is not provided", client.getKVClient().put(bytes(""), bytes("v")));
-        assertRefused(
+        assertRejected("etcdserver: key is not provided", client.getKVClient().put(bytes(""), bytes("v")));
+        assertRejected(
                 "etcdserver: requested lease not found",
                 client.getKVClient()
                         .put(
                                 bytes("k"),
                                 bytes("v"),
                                 PutOption.builder().withLeaseId(4711).build()));
-        assertRefused(
+        assertRejected(
                 "etcdserver: requested lease not found", client.getLeaseClient().revoke(4711));
     }
 
@@ -238,14 +240,14 @@ class JetcdIT {
         long second = put("c", "two").getHeader().getRevision();
         get(client.getKVClient().compact(second));
 
-        assertRefused(
+        assertRejected(
                 "etcdserver: mvcc: required revision has been compacted",
                 client.getKVClient()
                         .get(bytes("c"), GetOption.builder().withRevision(first).build()));
-        assertRefused(
+        assertRejected(
                 "etcdserver: mvcc: required revision has been compacted",
                 client.getKVClient().compact(second));
-        assertRefused(
+        assertRejected(
                 "etcdserver: mvcc: required revision is a future revision",
                 client.getKVClient().compact(second + 10));
         assertEquals(1, range("c", GetOption.builder().withRevision(second)).getCount());
@@ -253,7 +255,7 @@ class JetcdIT {
 
     // spec W-14, W-30: neither a gap nor a repetition
     @Test
-    void watch_goesOnOverRestart() {
+    void serverRestarts_watchResumes() {
         List<WatchEvent> seen = new CopyOnWriteArrayList<>();
         // jetcd does not wait until the watch exists. Without a start revision it could miss the first puts.
         long next = put("before", "").getHeader().getRevision() + 1;
@@ -263,7 +265,7 @@ class JetcdIT {
                 .withRevision(next)
                 .build();
         try (Watch.Watcher watcher =
-                client.getWatchClient().watch(bytes("w"), options, answer -> seen.addAll(answer.getEvents()))) {
+                client.getWatchClient().watch(bytes("w"), options, response -> seen.addAll(response.getEvents()))) {
             List<String> written = new ArrayList<>();
             for (int round = 0; round < 3; round++) {
                 for (int i = 0; i < 20; i++) {
@@ -289,7 +291,7 @@ class JetcdIT {
 
     // spec W-5, W-13
     @Test
-    void watch_ofThePast_startsWhereAsked() {
+    void watchFromPastRevision_replaysHistory() {
         long first = put("h", "one").getHeader().getRevision();
         put("h", "two");
         get(client.getKVClient().delete(bytes("h")));
@@ -297,7 +299,7 @@ class JetcdIT {
         WatchOption options =
                 WatchOption.builder().withRevision(first).withNoPut(true).build();
         try (Watch.Watcher watcher =
-                client.getWatchClient().watch(bytes("h"), options, answer -> seen.addAll(answer.getEvents()))) {
+                client.getWatchClient().watch(bytes("h"), options, response -> seen.addAll(response.getEvents()))) {
             Await.until("delete event", TIMEOUT, () -> !seen.isEmpty());
             assertEquals(WatchEvent.EventType.DELETE, seen.get(0).getEventType());
             assertEquals(1, seen.size());
@@ -306,16 +308,16 @@ class JetcdIT {
 
     // spec W-25
     @Test
-    void watch_ofCompactedHistory_isTold() {
+    void watchFromCompactedRevision_fails() {
         long first = put("o", "one").getHeader().getRevision();
         long second = put("o", "two").getHeader().getRevision();
         get(client.getKVClient().compact(second));
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         WatchOption options = WatchOption.builder().withRevision(first).build();
         try (Watch.Watcher watcher =
-                client.getWatchClient().watch(bytes("o"), options, Watch.listener(answer -> {}, failure::complete))) {
-            String told = String.valueOf(get(failure).getMessage());
-            assertTrue(told.contains("required revision has been compacted"), told);
+                client.getWatchClient().watch(bytes("o"), options, Watch.listener(response -> {}, failure::complete))) {
+            String output = String.valueOf(get(failure).getMessage());
+            assertTrue(output.contains("required revision has been compacted"), output);
         }
     }
 
@@ -346,7 +348,7 @@ class JetcdIT {
     // spec L-2, L-5, L-10
     @Test
     @Tag("soak")
-    void lease_livesWhileKeptAlive_andExpiresAfterwards() {
+    void keepAlivesStop_leaseExpires() {
         long lease = get(client.getLeaseClient().grant(2)).getID();
         get(client.getKVClient()
                 .put(
@@ -363,7 +365,7 @@ class JetcdIT {
 
     // spec MT-9, MT-15, M-1, M-2, CT-20
     @Test
-    void maintenanceAndCluster_tellAboutTheMember() {
+    void maintenanceAndCluster_describeTheMember() {
         put("m", "v");
         var status = get(client.getMaintenanceClient().statusMember("http://" + server.endpoint()));
         var hash = get(client.getMaintenanceClient().hashKV("http://" + server.endpoint(), 0));
@@ -382,10 +384,10 @@ class JetcdIT {
         assertEquals("3.7.1", status.getVersion());
     }
 
-    private void assertRefused(String text, CompletableFuture<?> answer) {
-        ExecutionException refusal =
-                assertThrows(ExecutionException.class, () -> answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-        assertTrue(String.valueOf(refusal.getMessage()).endsWith(text), () -> refusal.getMessage() + " is not " + text);
+    private void assertRejected(String text, CompletableFuture<?> response) {
+        ExecutionException error =
+                assertThrows(ExecutionException.class, () -> response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        assertTrue(String.valueOf(error.getMessage()).endsWith(text), () -> error.getMessage() + " is not " + text);
     }
 
     private PutResponse put(String key, String value) {
@@ -397,7 +399,9 @@ class JetcdIT {
     }
 
     private static List<String> keys(GetResponse response) {
-        return response.getKvs().stream().map(pair -> text(pair.getKey())).toList();
+        return response.getKvs().stream()
+                .map(keyValue -> text(keyValue.getKey()))
+                .toList();
     }
 
     private static <T> T get(CompletableFuture<T> future) {

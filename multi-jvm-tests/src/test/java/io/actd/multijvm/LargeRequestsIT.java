@@ -64,7 +64,7 @@ class LargeRequestsIT {
             cluster.members().forEach(ServerProcess::relaunch);
             cluster.members().forEach(ServerProcess::awaitReady);
             try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
-                long revision = Await.answer("a put", TIMEOUT, () -> client.put("after", "restart"))
+                long revision = Await.retry("a put", TIMEOUT, () -> client.put("after", "restart"))
                         .getHeader()
                         .getRevision();
                 assertEquals(0, client.get("value/000").getCount());

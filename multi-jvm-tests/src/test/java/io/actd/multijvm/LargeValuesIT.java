@@ -34,18 +34,18 @@ class LargeValuesIT {
     final Servers servers = new Servers();
 
     @Test
-    void followerIsAwayForThousandsOfThem_andCatchesUp_andNoMemberEnds() {
+    void followerMissesThousandsOfLargePuts_catchesUpWithoutCrash() {
         Members cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", "-Xmx512m"), 3);
-        ServerProcess away = cluster.follower();
-        away.kill9();
+        ServerProcess lagging = cluster.follower();
+        lagging.kill9();
         put(cluster.running(), PUTS);
-        away.restart();
+        lagging.restart();
         put(cluster.members(), CLIENTS * 5);
         cluster.awaitEqualHashes();
         assertEquals(
                 List.of(),
                 cluster.members().stream().filter(member -> !member.isAlive()).toList());
-        assertTrue(Members.puts(away) >= PUTS + CLIENTS * 5);
+        assertTrue(Members.puts(lagging) >= PUTS + CLIENTS * 5);
     }
 
     /** Puts from all clients concurrently, spread over these members. Rejected puts are retried. */
@@ -60,7 +60,7 @@ class LargeValuesIT {
                             try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
                                 for (int n = next.getAndIncrement(); n < puts; n = next.getAndIncrement()) {
                                     String key = "key" + n % 1000;
-                                    Await.answer(key + " is put", TIMEOUT, () -> client.put(key, VALUE));
+                                    Await.retry(key + " is put", TIMEOUT, () -> client.put(key, VALUE));
                                 }
                             }
                         },

@@ -60,8 +60,8 @@ class LostDiskIT {
         m2.relaunch();
         m3.relaunch();
         m3.log().await(WAITING, TIMEOUT);
-        servesNobody(m2);
-        servesNobody(m3);
+        assertNotServing(m2);
+        assertNotServing(m3);
 
         m1.relaunch();
         cluster.members().forEach(ServerProcess::awaitReady);
@@ -73,7 +73,7 @@ class LostDiskIT {
 
     @Tag("soak")
     @Test
-    void twoOfThreeDisksLost_noSecondHistoryBegins() {
+    void twoOfThreeDisksLost_noSecondClusterBootstraps() {
         put(m1, 100);
         cluster.awaitEqualHashes();
         cluster.members().forEach(ServerProcess::kill9);
@@ -86,7 +86,7 @@ class LostDiskIT {
         m3.log().await(WAITING, TIMEOUT);
         m1.relaunch();
         m1.log().await("became pre-candidate", TIMEOUT); // it cannot know whether it has every acknowledged write
-        cluster.members().forEach(LostDiskIT::servesNobody);
+        cluster.members().forEach(LostDiskIT::assertNotServing);
         m1.kill9();
 
         ServerProcess alone = servers.launch(m1.config().with("--force-new-cluster"));
@@ -96,7 +96,7 @@ class LostDiskIT {
 
     @Tag("soak")
     @Test
-    void diskPutBackToAnEarlierState_isReplaced() throws IOException {
+    void diskRolledBack_isReplaced() throws IOException {
         put(m1, 10);
         m3.kill9();
         Path image = copyOfDisk(m3);
@@ -105,9 +105,9 @@ class LostDiskIT {
         cluster.awaitEqualHashes();
 
         m3.kill9();
-        putBack(image, m3);
+        restoreImage(image, m3);
         m3.relaunch();
-        hasAll(m3, 100);
+        assertCaughtUp(m3, 100);
         m3.log().await("put back to an earlier state", TIMEOUT);
     }
 
@@ -120,23 +120,23 @@ class LostDiskIT {
         Path volume = copyOfDisk(m3);
         loseDisk(m3);
         m3.relaunch();
-        hasAll(m3, 10);
+        assertCaughtUp(m3, 10);
         put(m1, 100);
 
         m3.kill9();
-        putBack(volume, m3);
+        restoreImage(volume, m3);
         m3.relaunch();
-        hasAll(m3, 100);
+        assertCaughtUp(m3, 100);
     }
 
     @Tag("soak")
     @Test
-    void copyOfADiskStartedBesideTheOriginal_isRefused() throws IOException {
+    void diskCopyStartedBesideOriginal_isRejected() throws IOException {
         put(m1, 10);
         m3.kill9();
         Path copied = copyOfDisk(m3);
         m3.relaunch();
-        hasAll(m3, 10);
+        assertCaughtUp(m3, 10);
         int[] ports = Ports.free(2);
         ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
         assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
@@ -145,14 +145,13 @@ class LostDiskIT {
         cluster.awaitEqualHashes();
     }
 
-
     private Path copyOfDisk(ServerProcess member) throws IOException {
         Path copy = servers.newDirectory().resolve("copy");
         copy(member.config().dataDir(), copy);
         return copy;
     }
 
-    private static void putBack(Path image, ServerProcess member) throws IOException {
+    private static void restoreImage(Path image, ServerProcess member) throws IOException {
         loseDisk(member);
         copy(image, member.config().dataDir());
     }
@@ -166,14 +165,14 @@ class LostDiskIT {
     }
 
     /** Asserts that the member serves, has this many keys, and has the same data as its peers. */
-    private void hasAll(ServerProcess member, int pairs) {
+    private void assertCaughtUp(ServerProcess member, int keyCount) {
         member.awaitReady();
-        assertEquals(pairs, count(member));
+        assertEquals(keyCount, count(member));
         cluster.awaitEqualHashes();
     }
 
-    private static void put(ServerProcess at, int howMany) {
-        for (int i = 0; i < howMany; i++) {
+    private static void put(ServerProcess at, int count) {
+        for (int i = 0; i < count; i++) {
             Members.put(at, "acked" + i, "value");
         }
     }
@@ -182,7 +181,7 @@ class LostDiskIT {
         Servers.delete(member.config().dataDir());
     }
 
-    private static void servesNobody(ServerProcess member) {
+    private static void assertNotServing(ServerProcess member) {
         assertFalse(
                 serves(member),
                 () -> member.config().name() + " serves:\n" + member.log().tail(20));
@@ -192,7 +191,7 @@ class LostDiskIT {
         try (EtcdClient client = EtcdClient.connect(member.endpoint(), Duration.ofSeconds(1))) {
             client.put("served", "by " + member.config().name());
             return true;
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException rejected) {
             return false;
         }
     }
@@ -204,7 +203,7 @@ class LostDiskIT {
                 .setCountOnly(true)
                 .build();
         try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
-            return Await.answer("count", TIMEOUT, () -> client.call(KVGrpc.getRangeMethod(), all))
+            return Await.retry("count", TIMEOUT, () -> client.call(KVGrpc.getRangeMethod(), all))
                     .getCount();
         }
     }

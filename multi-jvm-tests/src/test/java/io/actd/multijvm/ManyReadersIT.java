@@ -36,7 +36,7 @@ class ManyReadersIT {
     private static final int KEYS = 30_000;
     private static final int KEYS_PER_TXN = 100;
     private static final String VALUE = "v".repeat(200);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long TTL_SECONDS = 10;
 
     @RegisterExtension
@@ -56,12 +56,12 @@ class ManyReadersIT {
     }
 
     @Test
-    void allAreAnsweredOrRefused_andLeasesLiveOn() throws Exception {
+    void responsesExceedHeap_eachReadSucceedsOrIsRejectedAndLeaseSurvives() throws Exception {
         ServerProcess server = servers.launch(servers.configure(ServerUnderTest.underTest())
                         .withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx256m")))
                 .awaitReady();
         List<EtcdClient> readers = new ArrayList<>();
-        try (EtcdClient client = EtcdClient.connect(server.endpoint(), PATIENCE)) {
+        try (EtcdClient client = EtcdClient.connect(server.endpoint(), TIMEOUT)) {
             fill(client);
             long lease = client.call(
                             LeaseGrpc.getLeaseGrantMethod(),
@@ -72,27 +72,27 @@ class ManyReadersIT {
                     .setRangeEnd(KeyRange.ZERO)
                     .build();
             MethodDescriptor<RangeRequest, Long> range = ResponseLength.of(KVGrpc.getRangeMethod());
-            List<ListenableFuture<Long>> answers = new ArrayList<>();
+            List<ListenableFuture<Long>> responses = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
-                EtcdClient reader = EtcdClient.connect(server.endpoint(), PATIENCE);
+                EtcdClient reader = EtcdClient.connect(server.endpoint(), TIMEOUT);
                 readers.add(reader);
-                answers.add(reader.send(range, all));
+                responses.add(reader.send(range, all));
             }
-            while (!answers.stream().allMatch(ListenableFuture::isDone)) {
+            while (!responses.stream().allMatch(ListenableFuture::isDone)) {
                 assertEquals(TTL_SECONDS, client.keepAliveOnce(lease).getTTL());
             }
-            int answered = 0;
-            for (ListenableFuture<Long> answer : answers) if (isAnswered(answer)) answered++;
-            assertTrue(answered > 0);
+            int successes = 0;
+            for (ListenableFuture<Long> response : responses) if (succeeded(response)) successes++;
+            assertTrue(successes > 0);
             assertTrue(server.isAlive());
         } finally {
             readers.forEach(EtcdClient::close);
         }
     }
 
-    private static boolean isAnswered(ListenableFuture<Long> answer) throws InterruptedException {
+    private static boolean succeeded(ListenableFuture<Long> response) throws InterruptedException {
         try {
-            assertTrue(answer.get() > (long) KEYS * VALUE.length());
+            assertTrue(response.get() > (long) KEYS * VALUE.length());
             return true;
         } catch (ExecutionException e) {
             assertEquals("UNKNOWN: etcdserver: too many requests", e.getCause().getMessage());

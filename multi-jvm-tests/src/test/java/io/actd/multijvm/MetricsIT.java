@@ -43,13 +43,13 @@ class MetricsIT {
     private static Members cluster;
 
     @BeforeAll
-    static void found() {
+    static void bootstrap() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has not all of these");
         cluster = Members.start(SERVERS, 3, "--snapshot-count=100", "--snapshot-catchup-entries=10");
     }
 
     @AfterEach
-    void allHoldTheSame() {
+    void assertEqualHashes() {
         boolean majorityRuns = cluster.running().size() > 1;
         if (majorityRuns) cluster.awaitEqualHashes();
     }
@@ -61,40 +61,40 @@ class MetricsIT {
 
     @Test
     @Order(1)
-    void everyMember_showsItsPlace() {
+    void healthyCluster_reportsRolesAndPeers() {
         for (ServerProcess member : cluster.members()) {
-            shows(member, "etcd_server_has_leader", 1);
-            showsWhetherItLeads(member);
-            shows(member, "etcd_server_is_learner", 0);
-            shows(member, "etcd_server_id{server_id=\"" + hex(member) + "\"}", 1);
-            shows(member, "etcd_cluster_version{cluster_version=\"3.7\"}", 1);
-            shows(member, "etcd_server_feature_enabled{name=\"LeaseCheckpoint\",stage=\"ALPHA\"}", 1);
+            awaitValue(member, "etcd_server_has_leader", 1);
+            awaitLeaderGauge(member);
+            awaitValue(member, "etcd_server_is_learner", 0);
+            awaitValue(member, "etcd_server_id{server_id=\"" + hex(member) + "\"}", 1);
+            awaitValue(member, "etcd_cluster_version{cluster_version=\"3.7\"}", 1);
+            awaitValue(member, "etcd_server_feature_enabled{name=\"LeaseCheckpoint\",stage=\"ALPHA\"}", 1);
             await(member, "etcd_server_leader_changes_seen_total", changes -> changes >= 1);
             for (ServerProcess other : cluster.members()) {
                 if (other == member) continue;
-                shows(member, "etcd_network_known_peers" + between(member, other), 1);
-                shows(member, "etcd_network_active_peers" + between(member, other), 1);
-                shows(member, "actd_cluster_peer_reachable{To=\"" + hex(other) + "\"}", 1);
+                awaitValue(member, "etcd_network_known_peers" + between(member, other), 1);
+                awaitValue(member, "etcd_network_active_peers" + between(member, other), 1);
+                awaitValue(member, "actd_cluster_peer_reachable{To=\"" + hex(other) + "\"}", 1);
             }
         }
     }
 
     @Test
     @Order(2)
-    void whatIsProposed_isCountedWhereItPasses() {
+    void proposals_areCountedAtEveryMember() {
         cluster.inOneTerm(() -> {
             ServerProcess leader = cluster.leader();
             ServerProcess follower = cluster.follower();
             Map<ServerProcess, Double> failedBefore = cluster.members().stream()
-                    .collect(Collectors.toMap(member -> member, member -> now(member, FAILED)));
+                    .collect(Collectors.toMap(member -> member, member -> current(member, FAILED)));
             puts(follower, 20);
-            double committed = now(follower, "etcd_server_proposals_committed_total");
+            double committed = current(follower, "etcd_server_proposals_committed_total");
             for (ServerProcess member : cluster.members()) {
                 await(member, "etcd_server_proposals_committed_total", index -> index >= committed);
                 await(member, "etcd_server_proposals_applied_total", index -> index >= committed);
-                shows(member, "etcd_server_proposals_pending", 0);
-                assertEquals(failedBefore.get(member), now(member, FAILED), FAILED);
-                countsItsPuts(member);
+                awaitValue(member, "etcd_server_proposals_pending", 0);
+                assertEquals(failedBefore.get(member), current(member, FAILED), FAILED);
+                awaitPutCount(member);
                 await(member, "etcd_disk_wal_fsync_duration_seconds_count", fsyncs -> fsyncs >= 1);
             }
             await(follower, "etcd_network_peer_sent_bytes_total{To=\"" + hex(leader) + "\"}", bytes -> bytes > 0);
@@ -102,15 +102,15 @@ class MetricsIT {
             await(
                     leader,
                     "etcd_network_peer_round_trip_time_seconds_count{To=\"" + hex(follower) + "\"}",
-                    answers -> answers > 0);
+                    responses -> responses > 0);
         });
     }
 
     /** The member counts every put it has applied, whichever member the client asked. */
-    private static void countsItsPuts(ServerProcess member) {
+    private static void awaitPutCount(ServerProcess member) {
         String series = "etcd_server_apply_duration_seconds_count{op=\"Put\",success=\"true\",version=\"v3\"}";
         Await.until(series, TIMEOUT, () -> {
-            double shown = now(member, series);
+            double shown = current(member, series);
             return shown >= 20 && shown == Members.puts(member);
         });
     }
@@ -118,26 +118,26 @@ class MetricsIT {
     @Tag("soak")
     @Test
     @Order(3)
-    void leaderThatIsKilled_isMissed_andLevelWhenItIsBack() {
+    void leaderKilled_isReportedUnreachableAndCatchesUp() {
         ServerProcess killed = cluster.leader();
         String id = hex(killed);
         List<ServerProcess> survivors =
                 cluster.members().stream().filter(member -> member != killed).toList();
         List<Double> changesBefore = survivors.stream()
-                .map(member -> now(member, "etcd_server_leader_changes_seen_total"))
+                .map(member -> current(member, "etcd_server_leader_changes_seen_total"))
                 .toList();
-        List<String> ways =
+        List<String> labels =
                 survivors.stream().map(member -> between(member, killed)).toList();
         killed.kill9();
         for (int i = 0; i < survivors.size(); i++) {
             ServerProcess survivor = survivors.get(i);
             double before = changesBefore.get(i);
             await(survivor, "etcd_server_leader_changes_seen_total", changes -> changes > before);
-            showsWhetherItLeads(survivor);
-            shows(survivor, "etcd_network_known_peers" + ways.get(i), 1);
-            shows(survivor, "etcd_network_active_peers" + ways.get(i), 0);
-            await(survivor, "etcd_network_disconnected_peers_total" + ways.get(i), times -> times >= 1);
-            shows(survivor, "actd_cluster_peer_reachable{To=\"" + id + "\"}", 0);
+            awaitLeaderGauge(survivor);
+            awaitValue(survivor, "etcd_network_known_peers" + labels.get(i), 1);
+            awaitValue(survivor, "etcd_network_active_peers" + labels.get(i), 0);
+            await(survivor, "etcd_network_disconnected_peers_total" + labels.get(i), times -> times >= 1);
+            awaitValue(survivor, "actd_cluster_peer_reachable{To=\"" + id + "\"}", 0);
         }
         awaitAny(survivors, "etcd_network_peer_sent_failures_total{To=\"" + id + "\"}");
         puts(survivors.get(0), MORE_THAN_THE_LOG_KEEPS);
@@ -145,7 +145,7 @@ class MetricsIT {
 
         killed.restart();
         for (ServerProcess member : cluster.members()) {
-            shows(member, "etcd_debugging_mvcc_keys_total", MORE_THAN_THE_LOG_KEEPS);
+            awaitValue(member, "etcd_debugging_mvcc_keys_total", MORE_THAN_THE_LOG_KEEPS);
         }
     }
 
@@ -155,21 +155,21 @@ class MetricsIT {
     void proposalWithoutAMajority_isCountedAsFailed() {
         ServerProcess left = cluster.follower();
         cluster.members().stream().filter(member -> member != left).forEach(ServerProcess::kill9);
-        shows(left, "etcd_server_has_leader", 0);
-        double failed = now(left, FAILED);
+        awaitValue(left, "etcd_server_has_leader", 0);
+        double failed = current(left, FAILED);
         try (EtcdClient client = EtcdClient.connect(left.endpoint())) {
             assertThrows(StatusRuntimeException.class, () -> client.put("k", "v"));
         }
-        shows(left, FAILED, failed + 1);
-        shows(left, "etcd_server_proposals_pending", 0);
+        awaitValue(left, FAILED, failed + 1);
+        awaitValue(left, "etcd_server_proposals_pending", 0);
     }
 
     /** Each call puts the same keys. */
-    private static void puts(ServerProcess at, int howMany) {
+    private static void puts(ServerProcess at, int count) {
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
-            for (int i = 0; i < howMany; i++) {
+            for (int i = 0; i < count; i++) {
                 String key = "key-" + i;
-                Await.answer(key + " is put", TIMEOUT, () -> client.put(key, "v"));
+                Await.retry(key + " is put", TIMEOUT, () -> client.put(key, "v"));
             }
         }
     }
@@ -192,19 +192,19 @@ class MetricsIT {
                 .findFirst());
     }
 
-    private static void showsWhetherItLeads(ServerProcess member) {
+    private static void awaitLeaderGauge(ServerProcess member) {
         Await.until("place of " + member.config().name(), TIMEOUT, () -> {
-            boolean shown = now(member, "etcd_server_is_leader") == 1;
+            boolean shown = current(member, "etcd_server_is_leader") == 1;
             return shown == (member == cluster.leader());
         });
     }
 
     /** The current value, as soon as the member responds. */
-    private static double now(ServerProcess member, String series) {
+    private static double current(ServerProcess member, String series) {
         return ScrapedMetrics.await(member, TIMEOUT).value(series).orElseThrow();
     }
 
-    private static void shows(ServerProcess member, String series, double value) {
+    private static void awaitValue(ServerProcess member, String series, double value) {
         await(member, series, shown -> shown == value);
     }
 

@@ -36,15 +36,15 @@ class MigrationIT {
     private static final int KEYS = 100_000;
     private static final int KEYS_PER_TXN = 100;
     private static final long LEASE = 0x1234567890L;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Servers servers = new Servers();
 
     /** The data that must not change during the migration. The hash covers every revision of every key. */
-    private record Contents(long revision, int hash, List<?> pairs, SortedSet<String> leaseKeys, String users) {
+    private record Contents(long revision, int hash, List<?> keyValues, SortedSet<String> leaseKeys, String users) {
         static Contents of(ServerProcess member) {
-            try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+            try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
                 var hash = client.hashKv(0);
                 return new Contents(
                         hash.getHeader().getRevision(),
@@ -56,30 +56,30 @@ class MigrationIT {
         }
 
         private static SortedSet<String> leaseKeys(ServerProcess member) {
-            var told = ctl(member, "lease", "timetolive", Long.toHexString(LEASE), "--keys");
-            var keys = told.substring(told.indexOf('[') + 1, told.indexOf(']'));
+            var output = ctl(member, "lease", "timetolive", Long.toHexString(LEASE), "--keys");
+            var keys = output.substring(output.indexOf('[') + 1, output.indexOf(']'));
             return new TreeSet<>(List.of(keys.split(" ")));
         }
 
         @Override
         public String toString() {
-            return pairs.size() + " keys at " + revision + ", hash " + hash + ", " + leaseKeys.size()
+            return keyValues.size() + " keys at " + revision + ", hash " + hash + ", " + leaseKeys.size()
                     + " of them leased; " + users;
         }
     }
 
-    private static String ctl(ServerProcess member, String... words) {
-        return run(Etcd.binary("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), words);
+    private static String ctl(ServerProcess member, String... args) {
+        return run(Etcd.binary("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), args);
     }
 
-    private static String actdutl(Object... words) {
-        var texts = List.of(words).stream().map(Object::toString).toArray(String[]::new);
+    private static String actdutl(Object... args) {
+        var texts = List.of(args).stream().map(Object::toString).toArray(String[]::new);
         return run("../bin/actdutl", Map.of(), texts);
     }
 
-    private static String run(String program, Map<String, String> environment, String... words) {
+    private static String run(String program, Map<String, String> environment, String... args) {
         var line = new ArrayList<>(List.of(program));
-        line.addAll(List.of(words));
+        line.addAll(List.of(args));
         var result = ExternalCommand.run(line, environment, "");
         assertEquals(0, result.exitCode(), () -> line + ": " + result.all());
         return result.out();
@@ -87,17 +87,17 @@ class MigrationIT {
 
     /** Writes keys with history, leases, and users with permissions, and compacts in between. */
     private static void fill(ServerProcess member, int keys) throws Exception {
-        try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
             client.call(
                     LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(36_000).build());
             for (int round = 0; round < 2; round++) {
-                List<Future<TxnResponse>> answers = new ArrayList<>();
+                List<Future<TxnResponse>> responses = new ArrayList<>();
                 for (int from = 0; from < keys / (round + 1); from += KEYS_PER_TXN) {
-                    answers.add(client.send(KVGrpc.getTxnMethod(), puts(from, round)));
-                    if (answers.size() % 50 == 0) answers.getLast().get();
+                    responses.add(client.send(KVGrpc.getTxnMethod(), puts(from, round)));
+                    if (responses.size() % 50 == 0) responses.getLast().get();
                 }
-                for (var answer : answers) answer.get();
+                for (var response : responses) response.get();
             }
             client.delete("key-00000007");
             client.compact(keys / KEYS_PER_TXN / 2);
@@ -127,7 +127,7 @@ class MigrationIT {
     }
 
     /** Converts the members' data into new directories for the other server. */
-    private List<ServerConfig> moved(List<ServerConfig> members, ServerUnderTest target, String command) {
+    private List<ServerConfig> migrate(List<ServerConfig> members, ServerUnderTest target, String command) {
         return members.stream()
                 .map(member -> {
                     var directory = servers.newDirectory().resolve("data");
@@ -138,7 +138,7 @@ class MigrationIT {
     }
 
     @Test
-    void clusterOfEtcd_becomesOneOfActd_andOneOfEtcdAgain() throws Exception {
+    void etcdCluster_migratesToActdAndBack() throws Exception {
         var etcd = servers.configureCluster(ServerUnderTest.ETCD, 3);
         var members = start(etcd);
         fill(members.getFirst(), KEYS);
@@ -146,7 +146,7 @@ class MigrationIT {
         var before = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);
 
-        var actd = moved(etcd, ServerUnderTest.ACTD, "import");
+        var actd = migrate(etcd, ServerUnderTest.ACTD, "import");
         members = start(actd);
         for (var member : members) assertEquals(before, Contents.of(member));
         Members.put(members.getLast(), "written", "by actd");
@@ -154,7 +154,7 @@ class MigrationIT {
         var meanwhile = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);
 
-        members = start(moved(actd, ServerUnderTest.ETCD, "export"));
+        members = start(migrate(actd, ServerUnderTest.ETCD, "export"));
         for (var member : members) assertEquals(meanwhile, Contents.of(member));
         Members.put(members.getLast(), "written", "by etcd");
         Members.awaitEqualHashes(members);

@@ -29,7 +29,7 @@ class PeerNamesIT {
     private final Map<String, ServerConfig> configs = new HashMap<>();
 
     @Test
-    void namesResolveLate_andLaterToNewAddresses_theMembersFindEachOther() throws IOException {
+    void namesResolveLateAndChange_membersFindEachOther() throws IOException {
         Files.writeString(hosts, "127.0.0.1 localhost\n");
         var first = launch("etcd_1", "127.0.0.11");
         var second = launch("etcd_2", "127.0.0.12");

@@ -57,7 +57,7 @@ class ProcessIT {
 
     // spec OP-62
     @Test
-    void sigterm_endsWith143_andKeepsData() {
+    void sigterm_exitsWith143AndKeepsData() {
         ServerProcess server = servers.start();
         put(server, "k", "v");
         assertEquals(143, server.terminate());
@@ -68,7 +68,7 @@ class ProcessIT {
     // spec OP-62
     @Tag("soak")
     @Test
-    void sigint_endsWith130() {
+    void sigint_exitsWith130() {
         ServerProcess server = servers.start();
         server.signal("INT");
         assertEquals(130, server.awaitExit());
@@ -76,14 +76,14 @@ class ProcessIT {
 
     // spec OP-62: an open watch does not keep a member from stopping
     @Test
-    void sigterm_withOpenWatch_ends() {
+    void sigtermWithOpenWatch_exits() {
         ServerProcess server = servers.start();
         try (EtcdClient client = EtcdClient.connect(server.endpoint());
                 var watch = client.watch()) {
             watch.createForAll(0);
             watch.stream().await(0);
             assertEquals(143, server.terminate());
-            watch.stream().awaitEnd();
+            watch.stream().awaitClose();
         }
     }
 
@@ -109,7 +109,7 @@ class ProcessIT {
 
     // spec requests.md table
     @Test
-    void versionAndHelp_endWith0() {
+    void versionAndHelp_exitWith0() {
         ExternalCommand.Result version = run("--version");
         assertEquals(0, version.exitCode());
         List<String> lines = version.out().lines().toList();
@@ -126,7 +126,7 @@ class ProcessIT {
 
     // spec requests.md table, OP-5
     @Test
-    void wrongFlags_endWithTheirCodes() {
+    void invalidFlags_exitWithEtcdCodes() {
         assertEquals(2, run("--no-such-flag").exitCode());
         assertEquals(2, run("--heartbeat-interval", "soon").exitCode());
         assertEquals(1, run("stray").exitCode());
@@ -135,16 +135,16 @@ class ProcessIT {
                 run("--heartbeat-interval", "100", "--election-timeout", "200").exitCode());
         assertTrue(run("--no-such-flag").err().contains("no-such-flag"));
 
-        List<String> words = new ArrayList<>(ServerUnderTest.underTest().command());
-        words.addAll(List.of("--name", "x"));
-        ExternalCommand.Result both = ExternalCommand.run(words, Map.of("ETCD_NAME", "y"), "");
+        List<String> args = new ArrayList<>(ServerUnderTest.underTest().command());
+        args.addAll(List.of("--name", "x"));
+        ExternalCommand.Result both = ExternalCommand.run(args, Map.of("ETCD_NAME", "y"), "");
         assertEquals(1, both.exitCode());
         assertTrue(both.all().contains("is shadowed by corresponding command-line flag"), both.all());
     }
 
     @Test
     @Tag("soak")
-    void dataDirInUse_isRefused_andItsOwnerUnharmed() {
+    void dataDirInUse_failsToStartWithoutHarmingOwner() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd waits for the lock for ever");
         ServerProcess owner = servers.start();
         put(owner, "k", "v");
@@ -163,7 +163,7 @@ class ProcessIT {
     }
 
     @Test
-    void portInUse_isRefused_andItsOwnerUnharmed() {
+    void portInUse_failsToStartWithoutHarmingOwner() {
         ServerProcess owner = servers.start();
         ServerConfig free = servers.configure(ServerUnderTest.underTest());
         ServerProcess intruder =
@@ -179,7 +179,7 @@ class ProcessIT {
     // R5 and the bounded-answer rule: a paused process responds correctly once it is resumed
     @Tag("soak")
     @Test
-    void pausedProcess_goesOnAfterwards() {
+    void pausedProcess_servesAfterResume() {
         ServerProcess server = servers.start();
         put(server, "k", "v");
         server.pause();
@@ -194,9 +194,9 @@ class ProcessIT {
     }
 
     private static ExternalCommand.Result run(String... flags) {
-        List<String> words = new ArrayList<>(ServerUnderTest.underTest().command());
-        words.addAll(List.of(flags));
-        return ExternalCommand.run(words, Map.of(), "");
+        List<String> args = new ArrayList<>(ServerUnderTest.underTest().command());
+        args.addAll(List.of(flags));
+        return ExternalCommand.run(args, Map.of(), "");
     }
 
     private static void put(ServerProcess server, String key, String value) {

@@ -16,19 +16,19 @@ import java.util.List;
 final class SecureCluster {
     private final Servers servers;
     private final Path directory;
-    private final TestCa authority;
+    private final TestCa ca;
     private final List<Integer> securePorts = new ArrayList<>();
 
     /** @param directory for certificates */
     SecureCluster(Servers servers, Path directory) {
         this.servers = servers;
         this.directory = directory;
-        this.authority = new TestCa(directory, "ca.crt");
-        authority.issue("member", "member", "127.0.0.1");
+        this.ca = new TestCa(directory, "ca.crt");
+        ca.issue("member", "member", "127.0.0.1");
     }
 
-    TestCa authority() {
-        return authority;
+    TestCa ca() {
+        return ca;
     }
 
     static String url(int port) {

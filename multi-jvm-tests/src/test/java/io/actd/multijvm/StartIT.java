@@ -42,7 +42,7 @@ class StartIT {
     final Servers servers = new Servers();
 
     @BeforeEach
-    void onlyOurs() {
+    void assumeActd() {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD,
                 "etcd 3.4 has neither these lines nor these paths");
@@ -51,7 +51,7 @@ class StartIT {
     // spec OP-30: a member that waits for a majority shows its metrics and health, but serves no clients yet
     @Tag("soak")
     @Test
-    void withoutMajority_metricsAndHealthAreThere_clientPortsAreNot() {
+    void withoutQuorum_servesMetricsAndHealthButNotClients() {
         int metrics = Ports.free(1)[0];
         var url = "http://127.0.0.1:" + metrics;
         ServerConfig first = servers.configure(ServerUnderTest.underTest());
@@ -64,10 +64,10 @@ class StartIT {
                 "{\"health\":\"false\",\"reason\":\"waiting for other members: bootstrapping needs all initial members: m2=";
         Await.until(
                 "says for whom it waits", TIMEOUT, () -> status(url + "/health").startsWith(why));
-        var founders =
+        var initialMembers =
                 List.of(waiting, servers.launch(second.in(cluster, "m2")), servers.launch(third.in(cluster, "m3")));
-        founders.forEach(ServerProcess::awaitReady);
-        founders.forEach(ServerProcess::kill9);
+        initialMembers.forEach(ServerProcess::awaitReady);
+        initialMembers.forEach(ServerProcess::kill9);
         ServerProcess alone = servers.launch(
                 first.in(cluster, "m1", "--listen-metrics-urls", url, "--listen-management-urls", management));
         Await.until("metrics", TIMEOUT, () -> fetch(url + "/metrics").out().contains("\netcd_server_has_leader 0\n"));
@@ -123,7 +123,7 @@ class StartIT {
     // spec OP-35: the only member died before the voter added to it was started. Neither can start without the other.
     @Tag("soak")
     @Test
-    void addedVoter_joinsAMemberThatCanNotBeReadyWithoutIt() {
+    void addedVoter_joinsMemberThatLacksQuorum() {
         ServerProcess first = servers.start();
         ServerConfig added = servers.configure(ServerUnderTest.underTest());
         var cluster = first.config().name() + "=" + first.config().peerUrl() + ",second=" + added.peerUrl();
@@ -192,7 +192,7 @@ class StartIT {
     // spec OP-32: a member that has a WAL does not bootstrap a new cluster
     @Tag("soak")
     @Test
-    void reusedDataDirectory_isWhatItWas() {
+    void existingDataDir_ignoresInitialClusterFlags() {
         ServerProcess first = servers.start();
         Members.put(first, "k", "v");
         assertEquals(143, first.terminate());
@@ -210,14 +210,14 @@ class StartIT {
     // spec OP-33: a name belongs to one member, so two processes with the same name cannot bootstrap a cluster
     @Tag("soak")
     @Test
-    void twoMembersOfOneName_areRefused() {
+    void duplicateMemberName_failsToStart() {
         ServerConfig one = servers.configure(ServerUnderTest.underTest());
         ServerConfig two = servers.configure(ServerUnderTest.underTest());
         var cluster = "m=" + one.peerUrl() + ",m=" + two.peerUrl();
         for (var config : List.of(one, two)) {
-            ServerProcess refused = servers.launch(config.in(cluster, "m"));
-            assertEquals(1, refused.awaitExit());
-            refused.log().await("missing from --initial-advertise-peer-urls", TIMEOUT);
+            ServerProcess rejected = servers.launch(config.in(cluster, "m"));
+            assertEquals(1, rejected.awaitExit());
+            rejected.log().await("missing from --initial-advertise-peer-urls", TIMEOUT);
             assertFalse(Files.exists(config.walDir()));
         }
     }
@@ -225,7 +225,7 @@ class StartIT {
     // spec OP-62
     @Tag("soak")
     @Test
-    void allStopTogether_andComeBack() {
+    void allMembersStoppedTogether_restartWithData() {
         Members cluster = Members.start(servers, 3);
         Members.put(cluster.member(0), "k", "v");
         for (var member : cluster.members()) member.signal("TERM");

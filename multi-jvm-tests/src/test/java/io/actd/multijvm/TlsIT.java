@@ -40,7 +40,7 @@ class TlsIT {
     void certificates() {
         directory = servers.newDirectory();
         cluster = new SecureCluster(servers, directory);
-        cluster.authority().issue("alice", "alice");
+        cluster.ca().issue("alice", "alice");
     }
 
     private static ByteSequence bytes(String text) {
@@ -48,11 +48,11 @@ class TlsIT {
     }
 
     @Test
-    void clusterWithTls_servesJetcd_andGoesOnWithARenewedCertificate() throws Exception {
+    void clusterWithTls_servesJetcdAcrossCertificateRotation() throws Exception {
         var members = cluster.start();
         put(cluster.endpoints(), "a", "1");
         for (var member : members) member.log().await("established TCP streaming connection", TIMEOUT);
-        cluster.authority().issue("member", "renewed", "127.0.0.1");
+        cluster.ca().issue("member", "renewed", "127.0.0.1");
         var restarted = members.get(2);
         restarted.kill9();
         // Not to the killed member: the error of a request on its broken connection depends on timing.
@@ -65,7 +65,7 @@ class TlsIT {
         try (var client = cluster.jetcd("alice")
                 .endpoints(endpoints.toArray(String[]::new))
                 .build()) {
-            Await.answer(key + " is put", TIMEOUT, () -> {
+            Await.retry(key + " is put", TIMEOUT, () -> {
                 try {
                     return client.getKVClient()
                             .put(bytes(key), bytes(value))
@@ -80,7 +80,7 @@ class TlsIT {
 
     @Test
     @Tag("soak")
-    void etcdctl_needsACertificateOfTheAuthority() {
+    void clientCertificateOfOtherCa_isRejected() {
         var config = servers.configure(ServerUnderTest.underTest());
         int port = Ports.free(1)[0];
         var server = config;

@@ -36,13 +36,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("soak")
 class WalCorruptionIT {
     private static final int PUTS = 40;
-    private static final int CUTS = FaultCluster.times(6);
+    private static final int TRUNCATIONS = FaultCluster.times(6);
     private static final int FLIPS = FaultCluster.times(6);
     /** The errors for a truncated WAL that is otherwise intact but ends before the last applied entry. */
     private static final Pattern SHORT_LOG =
             Pattern.compile("ends at entry \\d+, but the store holds entry \\d+|commit-within-log broken");
 
-    private static final String MARK = "value-of-put-";
+    private static final String VALUE_PREFIX = "value-of-put-";
 
     @RegisterExtension
     static final Servers SERVERS = new Servers();
@@ -58,18 +58,18 @@ class WalCorruptionIT {
         ServerProcess server = SERVERS.start();
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
             for (int i = 0; i < PUTS; i++) {
-                client.put("k%03d".formatted(i), MARK + i);
+                client.put("k%03d".formatted(i), VALUE_PREFIX + i);
             }
         }
         server.terminate();
         template = server.config();
-        wal = WalFile.onlyOne(template.walDir());
-        assertEquals(PUTS, wal.countBefore(Long.MAX_VALUE, MARK));
+        wal = WalFile.readOnlySegment(template.walDir());
+        assertEquals(PUTS, wal.countBefore(Long.MAX_VALUE, VALUE_PREFIX));
     }
 
     static Stream<Long> cuts() {
         SplittableRandom random = new SplittableRandom(FaultCluster.seed());
-        Stream<Long> inside = random.longs(CUTS - 4L, 0, wal.end()).boxed();
+        Stream<Long> inside = random.longs(TRUNCATIONS - 4L, 0, wal.end()).boxed();
         List<WalFile.Record> records = wal.records();
         return Stream.concat(
                 Stream.of(
@@ -82,10 +82,10 @@ class WalCorruptionIT {
 
     @ParameterizedTest
     @MethodSource("cuts")
-    void cutLog_keepsAllBefore_orIsRefused(long offset) {
+    void truncatedWal_keepsPrefixOrFailsToStart(long offset) {
         ServerConfig config = copy();
-        WalFile.truncate(damaged(config), offset);
-        startOrRefuse(config, offset, (int) wal.countBefore(offset, MARK));
+        WalFile.truncate(segmentOf(config), offset);
+        assertStartsOrReportsCorruption(config, offset, (int) wal.countBefore(offset, VALUE_PREFIX));
         TestCounters.add("logs cut", 1);
     }
 
@@ -97,27 +97,27 @@ class WalCorruptionIT {
 
     @ParameterizedTest
     @MethodSource("flips")
-    void flippedBit_losesNothing_orIsRefused(long offset) {
+    void flippedBit_losesNothingOrFailsToStart(long offset) {
         ServerConfig config = copy();
-        WalFile.flip(damaged(config), offset, (int) (offset % 8));
-        startOrRefuse(config, offset, PUTS);
+        WalFile.flip(segmentOf(config), offset, (int) (offset % 8));
+        assertStartsOrReportsCorruption(config, offset, PUTS);
         TestCounters.add("bits flipped in logs and stores", 1);
     }
 
-    private static void startOrRefuse(ServerConfig config, long offset, int leastPuts) {
+    private static void assertStartsOrReportsCorruption(ServerConfig config, long offset, int minPuts) {
         ServerProcess server = SERVERS.launch(config);
         try {
             if (server.awaitReadyOrExit()) {
                 int puts = checkPrefix(server, 0);
-                assertTrue(puts >= leastPuts, puts + " puts are left of " + leastPuts + " before " + offset);
-                goesOn(server, puts);
+                assertTrue(puts >= minPuts, puts + " puts are left of " + minPuts + " before " + offset);
+                assertWritable(server, puts);
             } else {
                 assertEquals(1, server.awaitExit());
-                String told = server.log().tail(50);
+                String output = server.log().tail(50);
                 assertTrue(
-                        WalFile.PLACE.matcher(told).find()
-                                || SHORT_LOG.matcher(told).find(),
-                        told);
+                        WalFile.LOCATION.matcher(output).find()
+                                || SHORT_LOG.matcher(output).find(),
+                        output);
             }
         } finally {
             server.close();
@@ -125,7 +125,7 @@ class WalCorruptionIT {
     }
 
     /** Checks that a new write survives a restart and that no lost write comes back. */
-    private static void goesOn(ServerProcess server, int puts) {
+    private static void assertWritable(ServerProcess server, int puts) {
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
             long before = client.all(0).getHeader().getRevision();
             assertEquals(
@@ -139,27 +139,28 @@ class WalCorruptionIT {
     /** Checks that the remaining puts are the first ones, with their original values; returns their number. */
     private static int checkPrefix(ServerProcess server, int others) {
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
-            Map<String, String> pairs = new TreeMap<>();
-            for (KeyValue pair : client.all(0).getKvsList()) {
-                pairs.put(pair.getKey().toStringUtf8(), pair.getValue().toStringUtf8());
+            Map<String, String> keyValues = new TreeMap<>();
+            for (KeyValue keyValue : client.all(0).getKvsList()) {
+                keyValues.put(
+                        keyValue.getKey().toStringUtf8(), keyValue.getValue().toStringUtf8());
             }
-            int puts = pairs.size() - others;
+            int puts = keyValues.size() - others;
             for (int i = 0; i < puts; i++) {
-                assertEquals(MARK + i, pairs.get("k%03d".formatted(i)), "of " + pairs);
+                assertEquals(VALUE_PREFIX + i, keyValues.get("k%03d".formatted(i)), "of " + keyValues);
             }
             return puts;
         }
     }
 
-    private static Path damaged(ServerConfig config) {
+    private static Path segmentOf(ServerConfig config) {
         return config.walDir().resolve(wal.path().getFileName());
     }
 
     private static ServerConfig copy() {
         Path directory = SERVERS.newDirectory();
-        List<String> words = new ArrayList<>(List.of("cp", "-a", "--sparse=always"));
-        words.addAll(List.of(template.dataDir().toString(), directory.toString()));
-        assertEquals(0, ExternalCommand.run(words, Map.of(), "").exitCode());
+        List<String> args = new ArrayList<>(List.of("cp", "-a", "--sparse=always"));
+        args.addAll(List.of(template.dataDir().toString(), directory.toString()));
+        assertEquals(0, ExternalCommand.run(args, Map.of(), "").exitCode());
         return template.with(
                 directory.resolve(template.dataDir().getFileName()), template.clientPort(), template.peerPort());
     }

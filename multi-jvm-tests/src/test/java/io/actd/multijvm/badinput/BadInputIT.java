@@ -48,7 +48,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BadInputIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long MOST_GROWTH_BYTES = 768L << 20;
+    private static final long MAX_GROWTH_BYTES = 768L << 20;
     private static final String PUT = "/etcdserverpb.KV/Put";
 
     @RegisterExtension
@@ -67,14 +67,14 @@ class BadInputIT {
     }
 
     @AfterEach
-    void politeClientIsServed() {
+    void assertNormalClientIsServed() {
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
             long revision = client.put("polite", "please").getHeader().getRevision();
             assertEquals(revision, client.get("polite").getKvs(0).getModRevision());
         }
         assertTrue(server.isAlive());
         long growth = memory() - memoryAtStart;
-        assertTrue(growth < MOST_GROWTH_BYTES, "resident memory has grown by " + (growth >> 20) + " MiB");
+        assertTrue(growth < MAX_GROWTH_BYTES, "resident memory has grown by " + (growth >> 20) + " MiB");
     }
 
     // errors.md §1
@@ -114,7 +114,7 @@ class BadInputIT {
 
     // spec requests.md: requests of more than 2 MiB
     @Test
-    void tooLargeMessages_areRefused() {
+    void tooLargeMessages_areRejected() {
         byte[] large = new byte[3 << 20];
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, codeOf("etcdserverpb.KV/Put", large));
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, codeOf("etcdserverpb.Watch/Watch", large));
@@ -122,7 +122,7 @@ class BadInputIT {
 
     // spec K-4, RG-4, C-1
     @Test
-    void emptyKeysAndNegativeNumbers_areRefusedOrHarmless() {
+    void emptyKeysAndNegativeNumbers_areRejectedOrHarmless() {
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
             assertEquals(
                     "INVALID_ARGUMENT: etcdserver: key is not provided",
@@ -144,7 +144,7 @@ class BadInputIT {
     void brokenGrpcFrames_failOnlyTheirCalls() {
         byte[] put = {0x0a, 0x01, 'k'};
         int stream = 1;
-        try (RawHttp2 client = RawHttp2.connect(server.endpoint()).greet()) {
+        try (RawHttp2 client = RawHttp2.connect(server.endpoint()).sendPreface()) {
             for (byte[] frame : List.of(
                     RawHttp2.grpcFrame(0, 0x7fff_ffff, put),
                     RawHttp2.grpcFrame(0, -1, put),
@@ -171,7 +171,7 @@ class BadInputIT {
     void wrongContentType_isNotServed() {
         try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
             byte[] put = RawHttp2.grpcFrame(0, 3, new byte[] {0x0a, 0x01, 'k'});
-            client.greet().call(1, PUT, "text/plain").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put);
+            client.sendPreface().call(1, PUT, "text/plain").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put);
             assertTrue(client.read().length() > 0, "no response");
         }
         try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
@@ -180,7 +180,7 @@ class BadInputIT {
     }
 
     @Test
-    void brokenHttp2_endsTheConnectionOnly() {
+    void brokenHttp2_leavesServerUsable() {
         byte[] zeros = new byte[100];
         byte[] ones = new byte[100];
         Arrays.fill(ones, (byte) 0xff);
@@ -189,13 +189,13 @@ class BadInputIT {
                 client.send(junk);
             }
             try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
-                client.greet().send(junk);
+                client.sendPreface().send(junk);
             }
             try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
-                client.greet().frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, junk);
+                client.sendPreface().frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, junk);
             }
             try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
-                client.greet().frame(RawHttp2.DATA, 0, 99, junk); // a stream that was never opened
+                client.sendPreface().frame(RawHttp2.DATA, 0, 99, junk); // a stream that was never opened
             }
         }
     }
@@ -204,7 +204,7 @@ class BadInputIT {
     void connectionResetsAmidRequests_areForgotten() {
         for (int i = 0; i < 200; i++) {
             RawHttp2 client = RawHttp2.connect(server.endpoint());
-            client.greet()
+            client.sendPreface()
                     .call(1, i % 2 == 0 ? PUT : "/etcdserverpb.Watch/Watch", "application/grpc")
                     .frame(RawHttp2.DATA, 0, 1, RawHttp2.grpcFrame(0, 1_000, new byte[i]));
             client.reset();
@@ -214,27 +214,27 @@ class BadInputIT {
     // CVE-2023-44487: requests that are cancelled at once
     @Test
     void burstOfCancelledCalls_leavesThisAndOtherConnectionsUsable() {
-        try (RawHttp2 unkind = RawHttp2.connect(server.endpoint());
-                EtcdClient polite = EtcdClient.connect(server.endpoint())) {
-            unkind.greet();
+        try (RawHttp2 abusive = RawHttp2.connect(server.endpoint());
+                EtcdClient normal = EtcdClient.connect(server.endpoint())) {
+            abusive.sendPreface();
             for (int stream = 1; stream < 4_000; stream += 2) {
-                unkind.call(stream, "/etcdserverpb.Watch/Watch", "application/grpc")
+                abusive.call(stream, "/etcdserverpb.Watch/Watch", "application/grpc")
                         .frame(RawHttp2.RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
             }
-            polite.put("during", "rapid reset");
-            assertServed(unkind, 4_001);
+            normal.put("during", "rapid reset");
+            assertServed(abusive, 4_001);
         }
     }
 
     @Tag("soak")
     @Test
-    void manyIdleConnections_areCarried() {
+    void manyIdleConnections_leaveServerUsable() {
         List<RawHttp2> idle = new ArrayList<>();
         try {
             for (int i = 0; i < 500; i++) {
-                idle.add(RawHttp2.connect(server.endpoint()).greet());
+                idle.add(RawHttp2.connect(server.endpoint()).sendPreface());
             }
-            politeClientIsServed();
+            assertNormalClientIsServed();
         } finally {
             idle.forEach(RawHttp2::close);
         }
@@ -257,7 +257,10 @@ class BadInputIT {
                 }
                 int created = before + 100;
                 Await.until("100 created", TIMEOUT, () -> watch.stream().count() == created);
-                watch.stream().answers().subList(before, created).forEach(answer -> watch.cancel(answer.getWatchId()));
+                watch.stream()
+                        .responses()
+                        .subList(before, created)
+                        .forEach(response -> watch.cancel(response.getWatchId()));
                 Await.until("100 cancelled", TIMEOUT, () -> watch.stream().count() == created + 100);
             }
             client.put("w", "nobody watches");
@@ -272,18 +275,18 @@ class BadInputIT {
     // track record W12, spec W-32
     @Tag("soak")
     @Test
-    void thousandWatchersThatDoNotRead_harmNobody() {
+    void thousandWatchersThatDoNotRead_doNotBlockOthers() {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 keeps the healthy watcher waiting");
         int values = 500;
-        List<RawHttp2> deaf = new ArrayList<>();
+        List<RawHttp2> nonReaders = new ArrayList<>();
         try (EtcdClient writer = EtcdClient.connect(server.endpoint());
                 EtcdClient reader = EtcdClient.connect(server.endpoint());
                 WatchStream healthy = reader.watch()) {
             healthy.createForAll(0);
             healthy.stream().await(0);
             for (int i = 0; i < 10; i++) {
-                deaf.add(hundredWatches());
+                nonReaders.add(hundredWatches());
             }
             String value = "v".repeat(10_000);
             for (int i = 0; i < values; i++) {
@@ -291,9 +294,9 @@ class BadInputIT {
             }
             Await.until(
                     "healthy watcher has all", TIMEOUT, () -> healthy.events(0).size() >= values);
-            politeClientIsServed();
+            assertNormalClientIsServed();
         } finally {
-            deaf.forEach(RawHttp2::close);
+            nonReaders.forEach(RawHttp2::close);
         }
     }
 
@@ -303,7 +306,7 @@ class BadInputIT {
                 .setCreateRequest(WatchCreateRequest.newBuilder().setRangeEnd(KeyRange.ZERO))
                 .build()
                 .toByteArray();
-        RawHttp2 connection = RawHttp2.connect(server.endpoint()).greet();
+        RawHttp2 connection = RawHttp2.connect(server.endpoint()).sendPreface();
         for (int i = 0; i < 100; i++) {
             int stream = 2 * i + 1;
             connection

@@ -28,7 +28,7 @@ class ClientIsolationIT {
     private static ServerProcess server;
 
     /** A malformed call. */
-    private record Odd(String name, Sender sender) {
+    private record MalformedCall(String name, Sender sender) {
         private interface Sender {
             void send(RawHttp2 connection, int stream);
         }
@@ -44,7 +44,7 @@ class ClientIsolationIT {
         server = SERVERS.start();
     }
 
-    static List<Odd> oddCalls() {
+    static List<MalformedCall> oddCalls() {
         return List.of(
                 withField("x-long", "v".repeat(100_000)),
                 withField("x-" + "n".repeat(5_000), "v"),
@@ -60,34 +60,34 @@ class ClientIsolationIT {
                 withField(":authority", "a b"),
                 withField("content-type", "///"),
                 withField("grpc-timeout", "soon"),
-                new Odd("many fields", (connection, stream) -> {
+                new MalformedCall("many fields", (connection, stream) -> {
                     List<String> fields = new ArrayList<>(call());
                     for (int i = 0; i < 1_000; i++) fields.addAll(List.of("x-" + i, "v"));
                     connection.headers(stream, fields.toArray(String[]::new)).frame(0, 1, stream, range());
                 }),
-                new Odd("trailers", (connection, stream) -> connection
+                new MalformedCall("trailers", (connection, stream) -> connection
                         .headers(stream, call().toArray(String[]::new))
                         .frame(RawHttp2.DATA, 0, stream, range())
                         .frame(RawHttp2.HEADERS, RawHttp2.END_STREAM | RawHttp2.END_HEADERS, stream, new byte[0])),
-                new Odd("data behind the end", (connection, stream) -> connection
+                new MalformedCall("data behind the end", (connection, stream) -> connection
                         .headers(stream, call().toArray(String[]::new))
                         .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range())
                         .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range())),
-                new Odd("cancelled amid its message", (connection, stream) -> connection
+                new MalformedCall("cancelled amid its message", (connection, stream) -> connection
                         .headers(stream, call().toArray(String[]::new))
                         .frame(RawHttp2.DATA, 0, stream, Arrays.copyOf(range(), 6))
                         .frame(RawHttp2.RST_STREAM, 0, stream, CANCEL)
                         .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range())));
     }
 
-    private static Odd withField(String name, String value) {
+    private static MalformedCall withField(String name, String value) {
         List<String> fields = new ArrayList<>(call());
         int at = fields.indexOf(name);
         if (at >= 0) fields.set(at + 1, value);
         else fields.addAll(List.of(name, value));
         var shown =
                 name.substring(0, Math.min(name.length(), 20)) + "=" + value.substring(0, Math.min(value.length(), 20));
-        return new Odd(shown.replace('\0', '0'), (connection, stream) -> connection
+        return new MalformedCall(shown.replace('\0', '0'), (connection, stream) -> connection
                 .headers(stream, fields.toArray(String[]::new))
                 .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range()));
     }
@@ -118,9 +118,9 @@ class ClientIsolationIT {
 
     @ParameterizedTest
     @MethodSource("oddCalls")
-    void oddCall_leavesTheWatchAndTheNextCallAlone(Odd odd) {
+    void malformedCall_doesNotAffectOtherStreams(MalformedCall malformed) {
         var create = WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes("watched"));
-        try (RawHttp2 connection = RawHttp2.connect(server.endpoint()).greet();
+        try (RawHttp2 connection = RawHttp2.connect(server.endpoint()).sendPreface();
                 EtcdClient other = EtcdClient.connect(server.endpoint())) {
             other.put("neighbour", "the next call is answered");
             connection
@@ -134,7 +134,7 @@ class ClientIsolationIT {
                                     .build()));
             connection.readUntil("\u0018\u0001"); // created
 
-            odd.sender().send(connection, 3);
+            malformed.sender().send(connection, 3);
             connection.call(5, RANGE, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 5, range());
             assertTrue(connection.readUntil("the next call is answered"), "the next call is not answered");
             other.put("watched", "the watch lives on");

@@ -43,7 +43,7 @@ final class RawHttp2 implements AutoCloseable {
     }
 
     /** Sends the client preface and empty settings. */
-    RawHttp2 greet() {
+    RawHttp2 sendPreface() {
         return send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII))
                 .frame(SETTINGS, 0, 0, new byte[0]);
     }

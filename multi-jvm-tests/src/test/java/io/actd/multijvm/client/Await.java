@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 
 /** Polls for a condition. On a timeout, the failure names the condition. */
 public final class Await {
-    private static final Set<Status.Code> NOT_NOW = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+    private static final Set<Status.Code> RETRYABLE_CODES =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
     private Await() {}
 
@@ -26,7 +27,7 @@ public final class Await {
     }
 
     /** Like {@link #value}, but polls only ten times a second, for conditions that are expensive to check. */
-    public static <T> T seldom(String what, Duration timeout, Supplier<Optional<T>> value) {
+    public static <T> T pollSlowly(String what, Duration timeout, Supplier<Optional<T>> value) {
         return Polling.await(what, timeout, Duration.ofMillis(100), value);
     }
 
@@ -34,14 +35,14 @@ public final class Await {
      * Returns the response of the call. Retries while the server is unavailable, overloaded or too slow, as during an
      * election. Throws any other error.
      */
-    public static <T> T answer(String what, Duration timeout, Supplier<T> call) {
-        return seldom(what, timeout, () -> {
+    public static <T> T retry(String what, Duration timeout, Supplier<T> call) {
+        return pollSlowly(what, timeout, () -> {
             try {
                 return Optional.of(call.get());
             } catch (StatusRuntimeException e) {
                 boolean busy =
                         "etcdserver: too many requests".equals(e.getStatus().getDescription()); // code UNKNOWN
-                if (!busy && !NOT_NOW.contains(e.getStatus().getCode())) {
+                if (!busy && !RETRYABLE_CODES.contains(e.getStatus().getCode())) {
                     throw e;
                 }
                 return Optional.empty();

@@ -17,8 +17,8 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ClientCall<Q, R> call;
-    private final List<R> answers = new ArrayList<>(); // guarded by itself
-    private volatile @Nullable Status end;
+    private final List<R> responses = new ArrayList<>(); // guarded by itself
+    private volatile @Nullable Status closeStatus;
 
     private DuplexStream(ClientCall<Q, R> call) {
         this.call = call;
@@ -43,54 +43,54 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     }
 
     /** All responses so far. */
-    public List<R> answers() {
-        synchronized (answers) {
-            return List.copyOf(answers);
+    public List<R> responses() {
+        synchronized (responses) {
+            return List.copyOf(responses);
         }
     }
 
     /** The responses received so far, from this index on. */
-    public List<R> answersFrom(int index) {
-        synchronized (answers) {
-            return List.copyOf(answers.subList(index, answers.size()));
+    public List<R> responsesFrom(int index) {
+        synchronized (responses) {
+            return List.copyOf(responses.subList(index, responses.size()));
         }
     }
 
     /** The number of responses received so far. */
     public int count() {
-        synchronized (answers) {
-            return answers.size();
+        synchronized (responses) {
+            return responses.size();
         }
     }
 
     /** Waits for the response with this zero-based index. */
     public R await(int index) {
         return Await.value("response " + index, TIMEOUT, () -> {
-            synchronized (answers) {
-                if (index < answers.size()) {
-                    return Optional.of(answers.get(index));
+            synchronized (responses) {
+                if (index < responses.size()) {
+                    return Optional.of(responses.get(index));
                 }
             }
-            failIfEnded();
+            failIfClosed();
             return Optional.empty();
         });
     }
 
-    private void failIfEnded() {
-        Status status = end;
+    private void failIfClosed() {
+        Status status = closeStatus;
         if (status != null) {
             throw new AssertionError("stream ended with " + status);
         }
     }
 
     /** The final status, if the stream is closed. */
-    public Optional<Status> end() {
-        return Optional.ofNullable(end);
+    public Optional<Status> closeStatus() {
+        return Optional.ofNullable(closeStatus);
     }
 
     /** Waits until the stream is closed. */
-    public Status awaitEnd() {
-        return Await.value("end of stream", TIMEOUT, this::end);
+    public Status awaitClose() {
+        return Await.value("end of stream", TIMEOUT, this::closeStatus);
     }
 
     @Override
@@ -101,15 +101,15 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     private final class Listener extends ClientCall.Listener<R> {
         @Override
         public void onMessage(R message) {
-            synchronized (answers) {
-                answers.add(message);
+            synchronized (responses) {
+                responses.add(message);
             }
             call.request(1);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            end = status;
+            closeStatus = status;
         }
     }
 }

@@ -2,7 +2,6 @@ package io.actd.multijvm.client;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import io.actd.testkit.check.KeyRange;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -18,6 +17,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 /** One connection to one server. Calls fail after ten seconds or the given time, and are not retried. */
 public final class EtcdClient implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
-    private static final int MAX_ANSWER_BYTES = 256 << 20;
+    private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
     private final ManagedChannel channel;
     private final Duration deadline;
@@ -55,7 +55,7 @@ public final class EtcdClient implements AutoCloseable {
                 NettyChannelBuilder.forAddress(new InetSocketAddress(address.getHost(), address.getPort()))
                         .usePlaintext()
                         .disableRetry()
-                        .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                        .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                         .build(),
                 deadline);
     }
@@ -76,17 +76,17 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** Calls without blocking. If there is no connection, the call waits for one until its deadline. */
-    public <Q, R> ListenableFuture<R> sendPatiently(MethodDescriptor<Q, R> method, Q request) {
+    public <Q, R> ListenableFuture<R> sendWhenReady(MethodDescriptor<Q, R> method, Q request) {
         return ClientCalls.futureUnaryCall(channel.newCall(method, options().withWaitForReady()), request);
     }
 
     /** Sends one request on a stream and waits for the first response. */
     public <Q, R> R first(MethodDescriptor<Q, R> method, Q request) {
-        Iterator<R> answers = ClientCalls.blockingServerStreamingCall(channel, method, options(), request);
-        if (!answers.hasNext()) {
+        Iterator<R> responses = ClientCalls.blockingServerStreamingCall(channel, method, options(), request);
+        if (!responses.hasNext()) {
             throw Status.UNKNOWN.withDescription("closed without a response").asRuntimeException();
         }
-        return answers.next();
+        return responses.next();
     }
 
     private CallOptions options() {

@@ -1,12 +1,12 @@
 package io.actd.multijvm.client;
 
-import io.actd.testkit.check.KeyRange;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.Channel;
 import java.util.List;
 
@@ -49,9 +49,9 @@ public final class WatchStream implements AutoCloseable {
 
     /** All events so far of one watch, in order. */
     public List<Event> events(long watchId) {
-        return stream.answers().stream()
-                .filter(answer -> answer.getWatchId() == watchId)
-                .flatMap(answer -> answer.getEventsList().stream())
+        return stream.responses().stream()
+                .filter(response -> response.getWatchId() == watchId)
+                .flatMap(response -> response.getEventsList().stream())
                 .toList();
     }
 

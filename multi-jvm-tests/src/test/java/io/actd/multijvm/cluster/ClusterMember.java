@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A member of the cluster: a process that tests can kill, pause, restart and wipe. */
 public final class ClusterMember implements ServerEndpoint {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Pattern NO_SPACE = Pattern.compile("No space left on device");
 
@@ -37,7 +37,7 @@ public final class ClusterMember implements ServerEndpoint {
 
     private final Servers servers;
     private final FaultCounters faults;
-    private final ExpectedExits ends = new ExpectedExits();
+    private final ExpectedExits exits = new ExpectedExits();
     private final @Nullable FakeTime clock;
     private final @Nullable PowerLossDisk disk;
     private ServerProcess process;
@@ -69,41 +69,41 @@ public final class ClusterMember implements ServerEndpoint {
 
     /** Kills the member. Fails if it had already exited. */
     public void kill() {
-        ends.mayCome(process);
-        ends.came(process, process.kill9(), ServerProcess.KILLED);
+        exits.expectExit(process);
+        exits.assertExitStatus(process, process.kill9(), ServerProcess.KILLED);
         paused = false;
-        faults.saw(FaultCounters.Kind.KILL);
+        faults.record(FaultCounters.Kind.KILL);
     }
 
     /** Cuts the member's power: its process dies, and its disk loses all data that was not synced. */
     public void losePower() {
         cutPower();
-        goDark();
-        faults.saw(FaultCounters.Kind.POWER_LOST);
+        killAfterPowerLoss();
+        faults.record(FaultCounters.Kind.POWER_LOST);
     }
 
     void cutPower() {
-        ends.mayCome(process);
+        exits.expectExit(process);
         disk().cutPower();
     }
 
     /** Kills the process after the power cut, and makes the disk usable again. */
-    void goDark() {
+    void killAfterPowerLoss() {
         process.kill9();
         paused = false;
-        disk().comeBack();
+        disk().remount();
     }
 
     /** Makes every write and sync of the disk fail. The member must exit and log the reason. */
-    public void diskErrors() {
+    public void injectDiskErrors() {
         cutPower();
-        endsTelling(DISK_ERROR);
-        faults.saw(FaultCounters.Kind.DISK_ERRORS);
+        awaitExitLogging(DISK_ERROR);
+        faults.record(FaultCounters.Kind.DISK_ERRORS);
     }
 
-    /** Undoes {@link #diskErrors}. */
-    public void diskIsWell() {
-        disk().comeBack();
+    /** Undoes {@link #injectDiskErrors}. */
+    public void repairDisk() {
+        disk().remount();
     }
 
     private PowerLossDisk disk() {
@@ -115,16 +115,16 @@ public final class ClusterMember implements ServerEndpoint {
 
     /** Stops the member with SIGTERM, and returns once it has exited. */
     public void stop() {
-        ends.mayCome(process);
-        ends.came(process, process.terminate(), ExpectedExits.TERMINATED);
-        faults.saw(FaultCounters.Kind.STOP);
+        exits.expectExit(process);
+        exits.assertExitStatus(process, process.terminate(), ExpectedExits.TERMINATED);
+        faults.record(FaultCounters.Kind.STOP);
     }
 
     /** Pauses the process; the member does not notice. */
     public void pause() {
         process.pause();
         paused = true;
-        faults.saw(FaultCounters.Kind.PAUSE);
+        faults.record(FaultCounters.Kind.PAUSE);
     }
 
     /** Resumes a paused process. */
@@ -134,7 +134,7 @@ public final class ClusterMember implements ServerEndpoint {
     }
 
     /** Restarts the member so that {@link #slowDisk} can make every sync take this long. */
-    public void restartOnDiskThatMayBeSlow(Duration sync) {
+    public void restartWithSyncDelay(Duration sync) {
         stop();
         launch(config().withEnvironment(slowness().environment(sync)));
         awaitReady();
@@ -143,7 +143,7 @@ public final class ClusterMember implements ServerEndpoint {
     /** Makes the disk slow, and returns once a slow sync has been observed. */
     public void slowDisk() {
         slowness().begin(process);
-        faults.saw(FaultCounters.Kind.DISK_SLOW);
+        faults.record(FaultCounters.Kind.DISK_SLOW);
     }
 
     /** Undoes {@link #slowDisk}. */
@@ -156,37 +156,37 @@ public final class ClusterMember implements ServerEndpoint {
     }
 
     /** Flips a bit in the middle of the WAL. The member must be down. */
-    public void flipBitInLog() {
+    public void flipBitInWal() {
         WalFile wal = WalFile.newest(config().walDir());
         WalFile.Record middle = wal.records().get(wal.records().size() / 2);
         WalFile.flip(wal.path(), (middle.begin() + middle.end()) / 2, 0);
     }
 
     /** Restarts the member. It must log where its WAL is corrupt, and become a voter again. */
-    public void tellsOfItsLog_andIsReplaced() {
+    public void restartAndAssertWalCorruptionRepaired() {
         restart();
         awaitVote();
-        if (!WalFile.PLACE.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
-            throw new AssertionError(
-                    this + " did not log the corrupt WAL offset:\n" + process.log().tail(50));
+        if (!WalFile.LOCATION.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
+            throw new AssertionError(this + " did not log the corrupt WAL offset:\n"
+                    + process.log().tail(50));
         }
-        faults.saw(FaultCounters.Kind.LOG_DAMAGED);
+        faults.record(FaultCounters.Kind.WAL_CORRUPTED);
     }
 
     /** Starts the member, which must exit and log that its disk is full. */
-    public void refusesItsDisk() {
+    public void assertStartFailsOnFullDisk() {
         process.relaunch();
-        endsTelling(NO_SPACE);
+        awaitExitLogging(NO_SPACE);
     }
 
     /** Waits until the member exits; it must log that its disk is full. */
-    public void endsForWantOfSpace() {
-        ends.areAwaited();
-        endsTelling(NO_SPACE);
-        faults.saw(FaultCounters.Kind.DISK_FULL);
+    public void awaitExitOnFullDisk() {
+        exits.allowExit();
+        awaitExitLogging(NO_SPACE);
+        faults.record(FaultCounters.Kind.DISK_FULL);
     }
 
-    private void endsTelling(Pattern reason) {
+    private void awaitExitLogging(Pattern reason) {
         int status = process.awaitExit();
         if (status != 1
                 || !reason.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
@@ -201,20 +201,20 @@ public final class ClusterMember implements ServerEndpoint {
             throw new IllegalStateException("not started with a clock of its own");
         }
         clock.jump(by);
-        Await.seldom(this + " reports the shifted time", PATIENCE, () -> ScrapedMetrics.date(process)
+        Await.pollSlowly(this + " reports the shifted time", TIMEOUT, () -> ScrapedMetrics.date(process)
                 .filter(date ->
                         Duration.between(Instant.now().plus(by), date).abs().compareTo(Duration.ofMinutes(1)) < 0));
-        faults.saw(FaultCounters.Kind.CLOCK_JUMP);
+        faults.record(FaultCounters.Kind.CLOCK_JUMP);
     }
 
     /** The last log lines if the member exited unexpectedly; empty if it did not, and on every later call. */
-    Optional<String> unexpectedEnd() {
-        return ends.unexpected(process);
+    Optional<String> unexpectedExit() {
+        return exits.unexpected(process);
     }
 
     /** The last lines that the member has logged. */
-    public String told(int howMany) {
-        return process.log().tail(howMany);
+    public String logTail(int count) {
+        return process.log().tail(count);
     }
 
     /** Restarts the stopped member, and returns once it serves. */
@@ -233,19 +233,19 @@ public final class ClusterMember implements ServerEndpoint {
      * Starts the member with the previous build, which must exit because the cluster has a newer version. Then restores
      * the current build.
      */
-    public void refusesToGoBack() {
+    public void assertDowngradeRejected() {
         ServerUnderTest present = config().target();
-        launch(config().as(ServerUnderTest.EARLIER_ACTD));
-        ends.areAwaited();
+        launch(config().as(ServerUnderTest.PREVIOUS_ACTD));
+        exits.allowExit();
         // The previous build has no AOT cache, so its startup may take longer than the timeout for an exit.
         if (process.awaitReadyOrExit()) throw new AssertionError(this + " serves on the data of a later version");
-        endsTelling(DOWNGRADE);
+        awaitExitLogging(DOWNGRADE);
         restartAs(present);
     }
 
     /** Restarts the stopped member without waiting. */
     public void launch() {
-        ends.mayNotCome(process);
+        exits.expectRunning(process);
         process.relaunch();
     }
 
@@ -262,7 +262,7 @@ public final class ClusterMember implements ServerEndpoint {
         Servers.delete(process.config().dataDir());
         wiped++;
         id = 0;
-        faults.saw(FaultCounters.Kind.WIPE);
+        faults.record(FaultCounters.Kind.WIPE);
     }
 
     /**
@@ -276,20 +276,20 @@ public final class ClusterMember implements ServerEndpoint {
         long begin = System.nanoTime();
         restart();
         awaitVote();
-        faults.saw(FaultCounters.Kind.DISK_LOST);
+        faults.record(FaultCounters.Kind.DISK_LOST);
         var took = Duration.ofNanos(System.nanoTime() - begin);
         double copied = ScrapedMetrics.of(process).sum("etcd_network_snapshot_receive_total_duration_seconds_sum");
         return took.minusMillis((long) (copied * 1000));
     }
 
     private void awaitVote() {
-        Await.seldom(this + " votes", PATIENCE, () -> status().filter(
+        Await.pollSlowly(this + " votes", TIMEOUT, () -> status().filter(
                         status -> !status.getIsLearner() && status.getLeader() != 0));
     }
 
     /** Starts the member with other settings, as a new member of an existing cluster. */
     void launch(ServerConfig config) {
-        ends.mayNotCome(process);
+        exits.expectRunning(process);
         process.close();
         process = servers.launch(config);
     }
@@ -330,7 +330,7 @@ public final class ClusterMember implements ServerEndpoint {
     /** The member's ID, as soon as it responds. */
     public long id() {
         if (id == 0) {
-            Await.seldom(name() + " reports its ID", PATIENCE, this::status);
+            Await.pollSlowly(name() + " reports its ID", TIMEOUT, this::status);
         }
         return id;
     }
@@ -352,7 +352,7 @@ public final class ClusterMember implements ServerEndpoint {
                 .build();
         try (EtcdClient client = connect()) {
             return client.call(KVGrpc.getRangeMethod(), request).getKvsList().stream()
-                    .map(pair -> pair.getValue().toStringUtf8())
+                    .map(keyValue -> keyValue.getValue().toStringUtf8())
                     .findFirst();
         } catch (StatusRuntimeException notNow) {
             return Optional.empty();

@@ -15,8 +15,8 @@ final class ClusterPool implements AutoCloseable {
         return taken;
     }
 
-    static synchronized void keep(ClusterProcesses ensemble, ExtensionContext context) {
-        held = ensemble;
+    static synchronized void keep(ClusterProcesses processes, ExtensionContext context) {
+        held = processes;
         context.getRoot()
                 .getStore(ExtensionContext.Namespace.create(ClusterPool.class))
                 .getOrComputeIfAbsent(ClusterPool.class);

@@ -32,33 +32,33 @@ final class ClusterProcesses implements AutoCloseable {
     private final List<ClusterMember> members = new ArrayList<>(); // guarded by this
     private final List<PeerProxy> proxies = new ArrayList<>();
     private final Map<String, SmallDisk> disks = new HashMap<>();
-    private final Map<String, PowerLossDisk> forgetful = new HashMap<>();
-    private final HistoryRecorder recording = new HistoryRecorder();
+    private final Map<String, PowerLossDisk> powerLossDisks = new HashMap<>();
+    private final HistoryRecorder recorder = new HistoryRecorder();
     private final FaultCounters faults = new FaultCounters();
     private final Settings settings;
-    private @Nullable NetworkNamespaces cables;
+    private @Nullable NetworkNamespaces namespaces;
 
     /**
      * The settings of a fault test's cluster.
      *
      * @param program the server that the members run initially
      * @param diskMebibytes the size of each member's small disk; 0 for the host's disk
-     * @param holding what is stored on the small disk
-     * @param forgetful whether each member has a disk that loses unsynced data in a power failure
-     * @param ownClock the name of the member with a fake wall clock; empty for none
-     * @param alone whether the test shares its processes with no other test
+     * @param diskContent what is stored on the small disk
+     * @param powerLossDisks whether each member has a disk that loses unsynced data in a power failure
+     * @param fakeClockMember the name of the member with a fake wall clock; empty for none
+     * @param dedicated whether the test shares its processes with no other test
      */
     record Settings(
             int size,
             ServerUnderTest program,
             int diskMebibytes,
-            SmallDiskContent holding,
-            boolean forgetful,
+            SmallDiskContent diskContent,
+            boolean powerLossDisks,
             Wiring wiring,
-            String ownClock,
-            boolean alone,
+            String fakeClockMember,
+            boolean dedicated,
             List<String> flags) {
-        private static final Settings USUAL = new Settings(
+        private static final Settings DEFAULT = new Settings(
                 3,
                 ServerUnderTest.underTest(),
                 0,
@@ -77,7 +77,7 @@ final class ClusterProcesses implements AutoCloseable {
         /** Through proxies, which can partition each link between two members. */
         PROXIES,
         /** Through network namespaces, as on separate hosts that can be unplugged. */
-        CABLES
+        NAMESPACES
     }
 
     private ClusterProcesses(Settings settings) {
@@ -89,7 +89,7 @@ final class ClusterProcesses implements AutoCloseable {
      */
     static ClusterProcesses of(Settings settings) {
         ClusterProcesses spare = ClusterPool.take();
-        if (spare != null && settings.equals(Settings.USUAL)) {
+        if (spare != null && settings.equals(Settings.DEFAULT)) {
             return spare;
         }
         if (spare != null) {
@@ -99,8 +99,8 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Keeps the processes for the next test if they have the default settings; kills them otherwise. */
-    void giveBack(ExtensionContext context) {
-        if (settings.equals(Settings.USUAL)) {
+    void release(ExtensionContext context) {
+        if (settings.equals(Settings.DEFAULT)) {
             ClusterPool.keep(this, context);
         } else {
             close();
@@ -131,7 +131,7 @@ final class ClusterProcesses implements AutoCloseable {
         return switch (settings.wiring()) {
             case DIRECT -> config.in("", name);
             case PROXIES -> behindProxy(config.in("", name));
-            case CABLES -> cables().connect(config.in("", name));
+            case NAMESPACES -> namespaces().connect(config.in("", name));
         };
     }
 
@@ -144,34 +144,34 @@ final class ClusterProcesses implements AutoCloseable {
 
     void heal() {
         network.heal();
-        if (cables != null) {
-            cables.plugIn();
+        if (namespaces != null) {
+            namespaces.plugIn();
         }
     }
 
-    /** The members' network namespaces; only for {@link Wiring#CABLES}. */
-    NetworkNamespaces cables() {
-        if (settings.wiring() != Wiring.CABLES) {
+    /** The members' network namespaces; only for {@link Wiring#NAMESPACES}. */
+    NetworkNamespaces namespaces() {
+        if (settings.wiring() != Wiring.NAMESPACES) {
             throw new IllegalStateException("not started in network namespaces");
         }
-        if (cables == null) {
-            cables = NetworkNamespaces.lay();
+        if (namespaces == null) {
+            namespaces = NetworkNamespaces.create();
         }
-        return cables;
+        return namespaces;
     }
 
     private ClusterMember start(ServerConfig usual) {
         ServerConfig config = settings.diskMebibytes() > 0 ? onSmallDisk(usual) : usual;
-        if (settings.forgetful()) {
-            forgetful.put(
+        if (settings.powerLossDisks()) {
+            powerLossDisks.put(
                     config.name(),
                     PowerLossDisk.mount(
                             config.dataDir().getParent(), servers.newDirectory().resolve("disk")));
         }
-        FakeTime clock = settings.ownClock().equals(config.name())
+        FakeTime clock = settings.fakeClockMember().equals(config.name())
                 ? new FakeTime(config.dataDir().resolveSibling("offset"))
                 : null;
-        ClusterMember member = new ClusterMember(servers, config, faults, clock, forgetful.get(config.name()));
+        ClusterMember member = new ClusterMember(servers, config, faults, clock, powerLossDisks.get(config.name()));
         synchronized (this) {
             members.add(member);
         }
@@ -180,9 +180,9 @@ final class ClusterProcesses implements AutoCloseable {
 
     private ServerConfig onSmallDisk(ServerConfig config) {
         Path home = config.dataDir().getParent();
-        Path disk = settings.holding() == SmallDiskContent.LOG ? servers.newDirectory() : home;
+        Path disk = settings.diskContent() == SmallDiskContent.LOG ? servers.newDirectory() : home;
         disks.put(config.name(), SmallDisk.mount(disk, settings.diskMebibytes()));
-        return switch (settings.holding()) {
+        return switch (settings.diskContent()) {
             case LOG_AND_STORE -> config;
             case LOG -> config.with("--wal-dir=" + disk.resolve("log"));
             case STORE -> config.with("--wal-dir=" + servers.newDirectory().resolve("log"));
@@ -229,8 +229,8 @@ final class ClusterProcesses implements AutoCloseable {
         return network;
     }
 
-    HistoryRecorder recording() {
-        return recording;
+    HistoryRecorder recorder() {
+        return recorder;
     }
 
     FaultCounters faults() {
@@ -256,10 +256,10 @@ final class ClusterProcesses implements AutoCloseable {
         members.forEach(member -> all.add(member.process()));
         all.add(network);
         all.addAll(disks.values());
-        all.addAll(forgetful.values());
+        all.addAll(powerLossDisks.values());
         all.addAll(proxies);
-        if (cables != null) {
-            all.add(cables);
+        if (namespaces != null) {
+            all.add(namespaces);
         }
         all.add(servers::closeAll);
         List<Throwable> failures =

@@ -19,11 +19,11 @@ public final class DowntimeLimit {
     private static final Duration UNDISTURBED = Duration.ofSeconds(2);
 
     private final String what;
-    private final Duration bound;
+    private final Duration limit;
     private final List<Round> rounds = new ArrayList<>();
 
     private record Round(Duration usual, Duration taken) {
-        Duration more() {
+        Duration excess() {
             return taken.minus(usual);
         }
 
@@ -33,29 +33,29 @@ public final class DowntimeLimit {
         }
     }
 
-    private DowntimeLimit(String what, Duration bound) {
+    private DowntimeLimit(String what, Duration limit) {
         this.what = what;
-        this.bound = bound;
+        this.limit = limit;
     }
 
     /** Writes must succeed again within this time. */
-    public static DowntimeLimit writesAreBackWithin(Duration bound) {
-        return new DowntimeLimit("without a write", bound);
+    public static DowntimeLimit writesAreBackWithin(Duration limit) {
+        return new DowntimeLimit("without a write", limit);
     }
 
     /** Another member must become leader within this time. */
-    public static DowntimeLimit leadershipMovesWithin(Duration bound) {
-        return new DowntimeLimit("until another leads", bound);
+    public static DowntimeLimit leadershipMovesWithin(Duration limit) {
+        return new DowntimeLimit("until another leads", limit);
     }
 
     /** A member that lost its disk must be a voter again within this time after its start. */
-    public static DowntimeLimit votesWithin(Duration bound) {
-        return new DowntimeLimit("until it votes", bound);
+    public static DowntimeLimit votesWithin(Duration limit) {
+        return new DowntimeLimit("until it votes", limit);
     }
 
     /** Whether to run another round after this many: none has met the limit yet, and rounds are left. */
-    public boolean wantsMoreThan(int played) {
-        return played < ROUNDS && !isKept();
+    public boolean needsAnotherRound(int completed) {
+        return completed < ROUNDS && !isMet();
     }
 
     /**
@@ -63,34 +63,34 @@ public final class DowntimeLimit {
      */
     public void measure(Load load, Runnable fault) {
         long before = System.nanoTime();
-        load.goOn(UNDISTURBED);
-        Duration usual = load.silenceSince(before);
+        load.runFor(UNDISTURBED);
+        Duration usual = load.longestWriteGapSince(before);
         long begin = System.nanoTime();
         fault.run();
         load.awaitWrites(WRITES);
-        rounds.add(new Round(usual, load.silenceSince(begin)));
+        rounds.add(new Round(usual, load.longestWriteGapSince(begin)));
     }
 
     /** Adds a round that the caller has measured. */
-    public void took(Duration time) {
+    public void addRound(Duration time) {
         rounds.add(new Round(Duration.ZERO, time));
     }
 
     /** Prints the measured times, and fails in a soak run if no round met the limit. */
     public void check() {
         String measured = rounds.stream().map(Round::toString).collect(Collectors.joining(", "));
-        String wanted = "at most %d ms %s".formatted(bound.toMillis(), what);
+        String wanted = "at most %d ms %s".formatted(limit.toMillis(), what);
         System.out.printf("%s wanted: %s%n", wanted, measured);
-        if (FaultCluster.times(1) > 1 && !isKept()) {
+        if (FaultCluster.times(1) > 1 && !isMet()) {
             throw new AssertionError(wanted + ": " + measured);
         }
     }
 
-    private boolean isKept() {
-        return rounds.stream().anyMatch(round -> isWithin(round.more()));
+    private boolean isMet() {
+        return rounds.stream().anyMatch(round -> isWithin(round.excess()));
     }
 
     private boolean isWithin(Duration time) {
-        return time.compareTo(bound) <= 0;
+        return time.compareTo(limit) <= 0;
     }
 }

@@ -17,31 +17,32 @@ class ExpectedExitsIT {
     @RegisterExtension
     final Servers servers = new Servers();
 
-    private final ExpectedExits ends = new ExpectedExits();
+    private final ExpectedExits exits = new ExpectedExits();
 
     @Test
-    void deadBeforeItWasToEnd_isNoFaultThatWasInjected() {
+    void exitBeforeInjectedFault_failsTheTest() {
         ServerProcess server = servers.start();
         server.kill9();
-        String told =
-                assertThrows(AssertionError.class, () -> ends.mayCome(server)).getMessage();
-        assertTrue(told.startsWith("default exited with status 137 before the test stopped it:\n{"), told);
-        assertThrows(AssertionError.class, () -> ends.mayNotCome(server));
+        String output = assertThrows(AssertionError.class, () -> exits.expectExit(server))
+                .getMessage();
+        assertTrue(output.startsWith("default exited with status 137 before the test stopped it:\n{"), output);
+        assertThrows(AssertionError.class, () -> exits.expectRunning(server));
     }
 
     @Test
-    void endedAsItWasTold_mayStartAgain_andNotEndByItself() {
+    void exitAfterRestart_isUnexpectedAgain() {
         ServerProcess server = servers.start();
-        ends.mayCome(server);
-        ends.came(server, server.terminate(), ExpectedExits.TERMINATED);
-        assertEquals(Optional.empty(), ends.unexpected(server));
-        ends.mayNotCome(server);
+        exits.expectExit(server);
+        exits.assertExitStatus(server, server.terminate(), ExpectedExits.TERMINATED);
+        assertEquals(Optional.empty(), exits.unexpected(server));
+        exits.expectRunning(server);
         server.restart();
-        ends.mayCome(server);
-        assertThrows(AssertionError.class, () -> ends.came(server, server.kill9(), ExpectedExits.TERMINATED));
+        exits.expectExit(server);
+        assertThrows(
+                AssertionError.class, () -> exits.assertExitStatus(server, server.kill9(), ExpectedExits.TERMINATED));
         server.relaunch();
-        ends.mayNotCome(server);
+        exits.expectRunning(server);
         server.kill9();
-        assertTrue(ends.unexpected(server).isPresent());
+        assertTrue(exits.unexpected(server).isPresent());
     }
 }

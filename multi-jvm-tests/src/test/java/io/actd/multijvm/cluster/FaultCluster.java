@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * members have the hash of that history. After a failure it kills every process.
  */
 public final class FaultCluster implements AfterTestExecutionCallback, AfterEachCallback, AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Duration> PAUSES =
             Stream.of(5, 30, 1, 15).map(Duration::ofSeconds).toList();
     /** Concurrent requests at each member, in addition to the clients that wait for each response. */
@@ -42,12 +42,12 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     private ServerUnderTest program = ServerUnderTest.underTest();
     private int diskMebibytes;
-    private SmallDiskContent holding = SmallDiskContent.LOG_AND_STORE;
-    private boolean forgetful;
+    private SmallDiskContent diskContent = SmallDiskContent.LOG_AND_STORE;
+    private boolean powerLossDisks;
     private ClusterProcesses.Wiring wiring = ClusterProcesses.Wiring.PROXIES;
-    private String ownClock = "";
-    private boolean alone;
-    private @Nullable ClusterProcesses ensemble;
+    private String fakeClockMember = "";
+    private boolean dedicated;
+    private @Nullable ClusterProcesses processes;
     private @Nullable Load load;
 
     /** Connects the members directly, for measurements: no link can be partitioned. */
@@ -57,35 +57,35 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     }
 
     /** Starts members with the previous build, which {@link ClusterMember#restartAs} can upgrade. */
-    public FaultCluster ofAnEarlierBuild() {
-        program = ServerUnderTest.EARLIER_ACTD;
+    public FaultCluster withPreviousBuild() {
+        program = ServerUnderTest.PREVIOUS_ACTD;
         program.command(); // skips the test if that build is not available
         return this;
     }
 
     /** Shares the processes with no other test; for tests that write a lot. */
-    public FaultCluster alone() {
-        alone = true;
+    public FaultCluster dedicated() {
+        dedicated = true;
         return this;
     }
 
     /** Gives this member a fake wall clock, which makes it slower. */
-    public FaultCluster withClockOfItsOwn(String member) {
+    public FaultCluster withFakeClock(String member) {
         Assumptions.assumeTrue(FakeTime.isPossible(), "libfaketime is not installed");
-        ownClock = member;
+        fakeClockMember = member;
         return this;
     }
 
     /** Skips the test if {@link #losePackets} is not possible here. */
-    public FaultCluster onANetworkThatMayLosePackets() {
+    public FaultCluster withPacketLoss() {
         Assumptions.assumeTrue(PacketLoss.isPossible(), "only root with nftables can lose packets");
         return this;
     }
 
-    /** Gives each member its own network namespace, for {@link #pullCable}. */
-    public FaultCluster onCables() {
+    /** Gives each member its own network namespace, for {@link #unplug}. */
+    public FaultCluster inNetworkNamespaces() {
         Assumptions.assumeTrue(NetworkNamespaces.isPossible(), "only root with iproute2 can have network namespaces");
-        wiring = ClusterProcesses.Wiring.CABLES;
+        wiring = ClusterProcesses.Wiring.NAMESPACES;
         return this;
     }
 
@@ -93,39 +93,47 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     public FaultCluster onDisksOf(int mebibytes, SmallDiskContent what) {
         Assumptions.assumeTrue(SmallDisk.isPossible(), "only root can mount small disks");
         diskMebibytes = mebibytes;
-        holding = what;
+        diskContent = what;
         return this;
     }
 
     /** Gives each member a disk that loses unsynced data in a power failure, for {@link ClusterMember#losePower}. */
-    public FaultCluster onDisksThatForget() {
+    public FaultCluster onPowerLossDisks() {
         Assumptions.assumeTrue(PowerLossDisk.isPossible(), "only root with loop devices can mount power-loss disks");
-        forgetful = true;
+        powerLossDisks = true;
         return this;
     }
 
     /** Starts members {@code m1}, {@code m2}… and returns once all serve clients. */
     public FaultCluster start(int size, String... flags) {
-        ensemble = ClusterProcesses.of(new ClusterProcesses.Settings(
-                size, program, diskMebibytes, holding, forgetful, wiring, ownClock, alone, List.of(flags)));
-        ensemble.awaitReady();
+        processes = ClusterProcesses.of(new ClusterProcesses.Settings(
+                size,
+                program,
+                diskMebibytes,
+                diskContent,
+                powerLossDisks,
+                wiring,
+                fakeClockMember,
+                dedicated,
+                List.of(flags)));
+        processes.awaitReady();
         return this;
     }
 
-    private ClusterProcesses ensemble() {
-        if (ensemble == null) {
+    private ClusterProcesses processes() {
+        if (processes == null) {
             throw new IllegalStateException("not started");
         }
-        return ensemble;
+        return processes;
     }
 
     /** Starts the default clients, and returns once their writes succeed. */
     public Load load() {
-        Load started = Load.start(members(), ensemble().recording(), SEED);
+        Load started = Load.start(members(), processes().recorder(), SEED);
         load = started;
-        boolean bringsItsOwn = alone || diskMebibytes > 0;
-        if (!bringsItsOwn) {
-            started.crowd(IN_FLIGHT);
+        boolean hasOwnLoad = dedicated || diskMebibytes > 0;
+        if (!hasOwnLoad) {
+            started.addConcurrentRequests(IN_FLIGHT);
         }
         return started.awaitWrites(100);
     }
@@ -147,7 +155,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     /** All members, in the order of their names. */
     public List<ClusterMember> members() {
-        return List.copyOf(ensemble().members());
+        return List.copyOf(processes().members());
     }
 
     /** The client URLs of the members. */
@@ -159,31 +167,31 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     /** The leader, as soon as a majority of members names it. Waits for an election if needed. */
     public ClusterMember leader() {
-        return Await.seldom("a leader", PATIENCE, this::findLeader);
+        return Await.pollSlowly("a leader", TIMEOUT, this::findLeader);
     }
 
     private Optional<ClusterMember> findLeader() {
-        return LeaderTerm.told(members(), members().size() / 2 + 1).map(LeaderTerm::leader);
+        return LeaderTerm.reportedBy(members(), members().size() / 2 + 1).map(LeaderTerm::leader);
     }
 
     /** The leader and its term, as soon as all members agree. */
-    public LeaderTerm reign() {
-        return Await.seldom(
+    public LeaderTerm leaderTerm() {
+        return Await.pollSlowly(
                 "one leader for all",
-                PATIENCE,
-                () -> LeaderTerm.told(members(), members().size()));
+                TIMEOUT,
+                () -> LeaderTerm.reportedBy(members(), members().size()));
     }
 
     /**
      * Whether the leader and its term stay the same while the steps run. Tries several times, because a stalled host
      * also causes elections.
      */
-    public boolean leadsOn(ClusterMember leader, Runnable meanwhile) {
+    public boolean staysLeader(ClusterMember leader, Runnable meanwhile) {
         for (int i = 0; i < TRIES; i++) {
             moveLeader(leader);
-            LeaderTerm before = reign();
+            LeaderTerm before = leaderTerm();
             meanwhile.run();
-            if (before.leader() == leader && reign().equals(before)) {
+            if (before.leader() == leader && leaderTerm().equals(before)) {
                 return true;
             }
         }
@@ -192,7 +200,8 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     /** Waits until another member is the leader. */
     public void awaitOtherLeader(ClusterMember than) {
-        Await.seldom("another leader than " + than, PATIENCE, () -> findLeader().filter(leader -> leader != than));
+        Await.pollSlowly(
+                "another leader than " + than, TIMEOUT, () -> findLeader().filter(leader -> leader != than));
     }
 
     /** The running members other than the leader. */
@@ -206,33 +215,33 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     /** Partitions these members from the rest, in both directions. */
     public void partition(ClusterMember... minority) {
         List<String> names = names(minority);
-        cut((from, to) -> names.contains(from) != names.contains(to));
+        blockLinks((from, to) -> names.contains(from) != names.contains(to));
     }
 
     /** The member receives nothing from its peers, but they receive all it sends. */
     public void isolateInbound(ClusterMember member) {
-        cut((from, to) -> to.equals(member.name()));
+        blockLinks((from, to) -> to.equals(member.name()));
     }
 
     /** The peers receive nothing from the member, but it receives all they send. */
     public void isolateOutbound(ClusterMember member) {
-        cut((from, to) -> from.equals(member.name()));
+        blockLinks((from, to) -> from.equals(member.name()));
     }
 
     /** Each member can send only to the next member, and the last only to the first. */
     public void ring() {
         List<String> names = names(members().toArray(ClusterMember[]::new));
-        cut((from, to) -> (names.indexOf(from) + 1) % names.size() != names.indexOf(to));
+        blockLinks((from, to) -> (names.indexOf(from) + 1) % names.size() != names.indexOf(to));
     }
 
-    private void cut(BiPredicate<String, String> which) {
-        ensemble().network().cut(names(members().toArray(ClusterMember[]::new)), which);
-        Await.until("the partition holds back data", PATIENCE, ensemble().network()::felt);
-        saw(FaultCounters.Kind.CUT);
+    private void blockLinks(BiPredicate<String, String> which) {
+        processes().network().block(names(members().toArray(ClusterMember[]::new)), which);
+        Await.until("the partition holds back data", TIMEOUT, processes().network()::isEffective);
+        record(FaultCounters.Kind.PARTITION);
     }
 
-    private void saw(FaultCounters.Kind kind) {
-        ensemble().faults().saw(kind);
+    private void record(FaultCounters.Kind kind) {
+        processes().faults().record(kind);
     }
 
     /** Partitions these members and heals the links again, repeatedly. */
@@ -240,68 +249,68 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         for (int i = 0; i < times; i++) {
             partition(minority);
             long until = System.nanoTime() + each.toNanos();
-            Await.until("the partition lasts", PATIENCE, () -> System.nanoTime() >= until);
+            Await.until("the partition lasts", TIMEOUT, () -> System.nanoTime() >= until);
             heal();
         }
     }
 
     /** Unplugs the member: all packets from and to it are silently dropped, including those of clients. */
-    public void pullCable(ClusterMember member) {
-        Await.seldom(member + " is there", PATIENCE, member::status);
-        ensemble().cables().pull(member.name());
-        Await.seldom(member + " is unreachable", PATIENCE, () -> Optional.of(member)
+    public void unplug(ClusterMember member) {
+        Await.pollSlowly(member + " is there", TIMEOUT, member::status);
+        processes().namespaces().pull(member.name());
+        Await.pollSlowly(member + " is unreachable", TIMEOUT, () -> Optional.of(member)
                 .filter(silent -> silent.status().isEmpty()));
-        saw(FaultCounters.Kind.CUT);
+        record(FaultCounters.Kind.PARTITION);
     }
 
     /** Starts dropping this percentage of packets between members, and returns once some were dropped. */
     public void losePackets(int percent) {
-        PacketLoss loss = ensemble()
+        PacketLoss loss = processes()
                 .network()
                 .lose(
                         percent,
                         members().stream()
                                 .map(member -> member.config().address().advertisedPeerPort())
                                 .toList());
-        Await.seldom("packets are lost", PATIENCE, () -> loss.lost() > 0 ? Optional.of(true) : Optional.empty());
-        saw(FaultCounters.Kind.PACKETS_LOST);
+        Await.pollSlowly("packets are lost", TIMEOUT, () -> loss.lost() > 0 ? Optional.of(true) : Optional.empty());
+        record(FaultCounters.Kind.PACKETS_LOST);
     }
 
     /** Heals every link, delivers the data held back, reconnects unplugged members, and stops packet loss. */
     public void heal() {
-        ensemble().heal();
+        processes().heal();
     }
 
     /** Fills the member's small disk so that only this much space is left. */
     public void fillDisk(ClusterMember member, int mebibytesLeft) {
-        ensemble().disk(member).fill(mebibytesLeft);
+        processes().disk(member).fill(mebibytesLeft);
     }
 
     /** Undoes {@link #fillDisk}. */
     public void freeDisk(ClusterMember member) {
-        ensemble().disk(member).free();
+        processes().disk(member).free();
     }
 
     /** Waits until every member reports the NOSPACE alarm of this member. */
     public void awaitNoSpaceAlarm(ClusterMember raisedBy) {
         String alarm = "memberID:" + Long.toUnsignedString(raisedBy.id()) + " alarm:NOSPACE";
         for (ClusterMember member : members()) {
-            Await.seldom("alarm of " + raisedBy + " at " + member, PATIENCE, () -> member.status()
+            Await.pollSlowly("alarm of " + raisedBy + " at " + member, TIMEOUT, () -> member.status()
                     .filter(status -> status.getErrorsList().contains(alarm)));
         }
-        saw(FaultCounters.Kind.DISK_FULL);
+        record(FaultCounters.Kind.DISK_FULL);
     }
 
     /** Disarms the NOSPACE alarm of this member. */
     public void disarm(ClusterMember raisedBy) {
-        Await.seldom("alarm of " + raisedBy + " disarmed", PATIENCE, () -> AdminClient.of(leader())
+        Await.pollSlowly("alarm of " + raisedBy + " disarmed", TIMEOUT, () -> AdminClient.of(leader())
                 .tryDisarm(raisedBy.id()));
     }
 
     /** Waits until all members report this storage version, for example {@code 3.7.0}. */
     public void awaitVersion(String version) {
         for (ClusterMember member : members()) {
-            Await.seldom(member + " speaks " + version, PATIENCE, () -> member.status()
+            Await.pollSlowly(member + " speaks " + version, TIMEOUT, () -> member.status()
                     .filter(status -> status.getStorageVersion().equals(version)));
         }
     }
@@ -314,8 +323,8 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     /** Cuts the power of all members at once. */
     public void losePowerEverywhere() {
         members().parallelStream().forEach(ClusterMember::cutPower);
-        members().parallelStream().forEach(ClusterMember::goDark);
-        saw(FaultCounters.Kind.POWER_LOST_EVERYWHERE);
+        members().parallelStream().forEach(ClusterMember::killAfterPowerLoss);
+        record(FaultCounters.Kind.POWER_LOST_EVERYWHERE);
     }
 
     /** Starts all members that are down. */
@@ -331,41 +340,41 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         if (leader() == to) {
             return;
         }
-        Await.seldom(to + " leads", PATIENCE, () -> {
+        Await.pollSlowly(to + " leads", TIMEOUT, () -> {
             ClusterMember leader = leader();
             if (leader != to) {
                 AdminClient.of(leader).tryMoveLeader(to.id());
             }
             return findLeader().filter(now -> now == to);
         });
-        saw(FaultCounters.Kind.LEADER_MOVED);
+        record(FaultCounters.Kind.LEADER_MOVED);
     }
 
     /** Removes a member from the cluster; does not stop its process. */
     public void remove(ClusterMember member) {
         long id = member.id();
-        Await.seldom(
-                member + " is removed", PATIENCE, () -> AdminClient.of(leader()).tryRemove(id));
-        saw(FaultCounters.Kind.REMOVE);
+        Await.pollSlowly(
+                member + " is removed", TIMEOUT, () -> AdminClient.of(leader()).tryRemove(id));
+        record(FaultCounters.Kind.REMOVE);
     }
 
     /** Adds a member that was removed and wiped, under its old name and addresses, and waits until it serves. */
     public void add(ClusterMember... again) {
         for (ClusterMember member : again) {
-            Await.seldom(member + " is added", PATIENCE, () -> AdminClient.of(leader())
+            Await.pollSlowly(member + " is added", TIMEOUT, () -> AdminClient.of(leader())
                     .tryAdd(member.config().peerUrl()));
             ClusterProcesses.rejoin(member);
             member.awaitReady();
-            saw(FaultCounters.Kind.ADD);
+            record(FaultCounters.Kind.ADD);
         }
     }
 
     /** Starts another member as a learner, and returns at once. */
     public ClusterMember addLearner(String... launcher) {
-        ServerConfig config = ensemble().configureNext().startedBy(List.of(launcher));
-        Await.seldom(
-                "a learner is added", PATIENCE, () -> AdminClient.of(leader()).tryAddLearner(config.peerUrl()));
-        return ensemble().join(config);
+        ServerConfig config = processes().configureNext().startedBy(List.of(launcher));
+        Await.pollSlowly(
+                "a learner is added", TIMEOUT, () -> AdminClient.of(leader()).tryAddLearner(config.peerUrl()));
+        return processes().join(config);
     }
 
     private static List<String> names(ClusterMember... members) {
@@ -376,50 +385,50 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     public void afterTestExecution(ExtensionContext context) {
         Load running = load;
         if (running == null) {
-            if (ensemble != null && context.getExecutionException().isEmpty()) {
+            if (processes != null && context.getExecutionException().isEmpty()) {
                 Members.awaitEqualHashes(
                         members().stream().map(ClusterMember::process).toList());
             }
             return;
         }
-        String story = context.getRequiredTestClass().getSimpleName();
-        Map<FaultCounters.Kind, Integer> faults = ensemble().faults().take();
-        HistoryVerifier verdict = null;
+        String testName = context.getRequiredTestClass().getSimpleName();
+        Map<FaultCounters.Kind, Integer> faults = processes().faults().take();
+        HistoryVerifier verifier = null;
         try {
             if (context.getExecutionException().isEmpty()) {
-                verdict = judge(running, story, faults);
+                verifier = checkHistory(running, testName, faults);
             }
         } finally {
-            TestCounters.addRun(verdict != null, running.recording().count());
+            TestCounters.addRun(verifier != null, running.recorder().count());
             faults.forEach((kind, seen) -> TestCounters.add(kind.row(), seen));
         }
-        if (verdict != null) {
-            running.recording().endStory(verdict.log());
+        if (verifier != null) {
+            running.recorder().finishTest(verifier.log());
         }
     }
 
-    private HistoryVerifier judge(Load running, String story, Map<FaultCounters.Kind, Integer> faults) {
+    private HistoryVerifier checkHistory(Load running, String testName, Map<FaultCounters.Kind, Integer> faults) {
         List<String> problems = new ArrayList<>();
-        members().forEach(member -> member.unexpectedEnd().ifPresent(problems::add));
+        members().forEach(member -> member.unexpectedExit().ifPresent(problems::add));
         heal();
         members().stream().filter(ClusterMember::isPaused).forEach(ClusterMember::resume);
         restartAll();
-        HistoryVerifier verdict = HistoryVerifier.on(running);
-        problems.addAll(verdict.problems());
+        HistoryVerifier verifier = HistoryVerifier.verify(running);
+        problems.addAll(verifier.problems());
         if (problems.isEmpty()) {
-            problems.addAll(wrongHashes(verdict.lastRevision(), verdict.hash()));
+            problems.addAll(wrongHashes(verifier.lastRevision(), verifier.hash()));
         }
-        System.out.printf("%s: %s; faults seen: %s%n", story, verdict.figures(), faults);
+        System.out.printf("%s: %s; faults seen: %s%n", testName, verifier.summary(), faults);
         if (!problems.isEmpty()) {
             throw new AssertionError("seed " + SEED + ":\n" + String.join("\n", problems));
         }
-        return verdict;
+        return verifier;
     }
 
     private List<String> wrongHashes(long revision, int expected) {
         List<String> wrong = new ArrayList<>();
         for (ClusterMember member : members()) {
-            int actual = Await.seldom("hash of " + member + " at " + revision, PATIENCE, () -> {
+            int actual = Await.pollSlowly("hash of " + member + " at " + revision, TIMEOUT, () -> {
                 var hash = member.hash(revision);
                 return hash.isPresent() ? Optional.of(hash.getAsInt()) : Optional.empty();
             });
@@ -433,17 +442,17 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     @Override
     public void afterEach(ExtensionContext context) {
-        if (ensemble == null) {
+        if (processes == null) {
             return;
         }
         boolean failed = context.getExecutionException().isPresent();
         if (failed || KEEP_LOGS) {
-            ensemble.keepLogs(context);
+            processes.keepLogs(context);
         }
         if (failed) {
             close();
         } else {
-            ensemble.giveBack(context);
+            processes.release(context);
         }
     }
 
@@ -453,6 +462,6 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         if (load != null) {
             load.abandon();
         }
-        ensemble().close();
+        processes().close();
     }
 }

@@ -12,14 +12,14 @@ final class FaultCounters {
         POWER_LOST_EVERYWHERE("power lost everywhere"),
         STOP("stopped"),
         PAUSE("paused"),
-        CUT("network cut"),
+        PARTITION("network cut"),
         PACKETS_LOST("packets lost or late"),
         LEADER_MOVED("leadership moved"),
         DISK_FULL("disk full"),
         DISK_ERRORS("disk failing"),
         DISK_SLOW("disk slow"),
         DISK_LOST("disk lost"),
-        LOG_DAMAGED("bits flipped in logs and stores"),
+        WAL_CORRUPTED("bits flipped in logs and stores"),
         CLOCK_JUMP("clock wrong"),
         WIPE("disk emptied"),
         REMOVE("member removed"),
@@ -39,7 +39,7 @@ final class FaultCounters {
 
     private final Map<Kind, Integer> seen = new EnumMap<>(Kind.class); // guarded by this
 
-    synchronized void saw(Kind kind) {
+    synchronized void record(Kind kind) {
         seen.merge(kind, 1, Integer::sum);
     }
 

@@ -12,7 +12,7 @@ public record LeaderTerm(ClusterMember leader, long term) {
      * The leader and term that at least this many members report; empty if there is none or the leader does not
      * respond.
      */
-    static Optional<LeaderTerm> told(List<ClusterMember> members, int howMany) {
+    static Optional<LeaderTerm> reportedBy(List<ClusterMember> members, int count) {
         Map<String, Integer> votes = new HashMap<>();
         List<StatusResponse> statuses = members.stream()
                 .flatMap(member -> member.status().stream())
@@ -20,7 +20,7 @@ public record LeaderTerm(ClusterMember leader, long term) {
                 .toList();
         for (StatusResponse status : statuses) {
             String opinion = status.getLeader() + " in term " + status.getRaftTerm();
-            if (votes.merge(opinion, 1, Integer::sum) >= howMany) {
+            if (votes.merge(opinion, 1, Integer::sum) >= count) {
                 return of(status, members, statuses);
             }
         }

@@ -12,14 +12,14 @@ import java.util.concurrent.locks.ReentrantLock;
 final class Link {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition opened = lock.newCondition();
-    private boolean cut; // guarded by lock
+    private boolean block; // guarded by lock
     private boolean heldBack; // guarded by lock; since the link was blocked
 
-    void cut() {
+    void block() {
         lock.lock();
         try {
-            if (!cut) {
-                cut = true;
+            if (!block) {
+                block = true;
                 heldBack = false;
             }
         } finally {
@@ -30,17 +30,17 @@ final class Link {
     void heal() {
         lock.lock();
         try {
-            cut = false;
+            block = false;
             opened.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    boolean isCut() {
+    boolean isBlocked() {
         lock.lock();
         try {
-            return cut;
+            return block;
         } finally {
             lock.unlock();
         }
@@ -57,10 +57,10 @@ final class Link {
     }
 
     /** Returns once bytes may pass. */
-    void pass() throws InterruptedException {
+    void awaitOpen() throws InterruptedException {
         lock.lock();
         try {
-            while (cut) {
+            while (block) {
                 heldBack = true;
                 opened.await();
             }

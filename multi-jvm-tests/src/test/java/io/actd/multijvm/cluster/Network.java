@@ -9,38 +9,39 @@ import org.jspecify.annotations.Nullable;
 
 /** The links between all members, open at first, and the packet loss on them. */
 final class Network implements AutoCloseable {
-    private record Ends(String from, String to) {}
+    private record Direction(String from, String to) {}
 
-    private final Map<Ends, Link> links = new ConcurrentHashMap<>();
-    private final List<Ends> cut = new ArrayList<>(); // in the order they were blocked
+    private final Map<Direction, Link> links = new ConcurrentHashMap<>();
+    private final List<Direction> block = new ArrayList<>(); // in the order they were blocked
     private @Nullable PacketLoss loss;
 
     Link link(String from, String to) {
-        return links.computeIfAbsent(new Ends(from, to), ends -> new Link());
+        return links.computeIfAbsent(new Direction(from, to), direction -> new Link());
     }
 
     /** Blocks every link between these members for which the predicate (from, to) holds. */
-    void cut(List<String> members, BiPredicate<String, String> which) {
+    void block(List<String> members, BiPredicate<String, String> which) {
         for (String from : members) {
             for (String to : members) {
                 if (!from.equals(to) && which.test(from, to)) {
-                    link(from, to).cut();
-                    cut.add(new Ends(from, to));
+                    link(from, to).block();
+                    block.add(new Direction(from, to));
                 }
             }
         }
     }
 
     /** Whether every blocked link has held back data. A partition counts as a fault only if it affected the members. */
-    boolean felt() {
-        return cut.stream().allMatch(ends -> link(ends.from(), ends.to()).hasHeldBack());
+    boolean isEffective() {
+        return block.stream()
+                .allMatch(direction -> link(direction.from(), direction.to()).hasHeldBack());
     }
 
     /** Starts dropping this percentage of packets to and from these ports. */
     PacketLoss lose(int percent, List<Integer> ports) {
-        PacketLoss begun = PacketLoss.of(percent, ports);
-        loss = begun;
-        return begun;
+        PacketLoss startNanos = PacketLoss.of(percent, ports);
+        loss = startNanos;
+        return startNanos;
     }
 
     /** Opens all links, delivers the data they held back, and stops packet loss. */
@@ -49,8 +50,8 @@ final class Network implements AutoCloseable {
             loss.close();
             loss = null;
         }
-        cut.forEach(ends -> link(ends.from(), ends.to()).heal());
-        cut.clear();
+        block.forEach(direction -> link(direction.from(), direction.to()).heal());
+        block.clear();
     }
 
     @Override

@@ -33,13 +33,13 @@ final class PacketLoss implements AutoCloseable {
                         ports.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                         percent))
                 .collect(Collectors.joining());
-        must("table ip " + TABLE + " {\nchain in {\ntype filter hook input priority 0;\n" + rules + "}\n}\n");
+        runOrFail("table ip " + TABLE + " {\nchain in {\ntype filter hook input priority 0;\n" + rules + "}\n}\n");
         return new PacketLoss();
     }
 
     /** The number of packets lost so far. */
     long lost() {
-        Matcher counters = DROPPED.matcher(must("list table ip " + TABLE));
+        Matcher counters = DROPPED.matcher(runOrFail("list table ip " + TABLE));
         return counters.results()
                 .mapToLong(found -> Long.parseLong(found.group(1)))
                 .sum();
@@ -47,10 +47,10 @@ final class PacketLoss implements AutoCloseable {
 
     @Override
     public void close() {
-        must("delete table ip " + TABLE);
+        runOrFail("delete table ip " + TABLE);
     }
 
-    private static String must(String commands) {
+    private static String runOrFail(String commands) {
         ExternalCommand.Result result = nft(commands);
         if (result.exitCode() != 0) {
             throw new IllegalStateException("nft: " + commands + ": " + result.all());

@@ -90,10 +90,10 @@ final class PeerProxy implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             byte[] chunk = new byte[CHUNK_BYTES];
             for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
-                link.pass();
+                link.awaitOpen();
                 out.write(chunk, 0, length);
             }
-            link.pass();
+            link.awaitOpen();
             to.shutdownOutput();
         } catch (IOException broken) {
             close(from);

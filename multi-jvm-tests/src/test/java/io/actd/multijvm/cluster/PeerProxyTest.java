@@ -52,7 +52,7 @@ class PeerProxyTest {
     }
 
     @Test
-    void callerWhoIsNoMember_isRefused() throws IOException {
+    void connectionFromNonMember_isClosed() throws IOException {
         startProxy(NOT_OURS);
         try (Socket stranger = dial()) {
             assertEquals(-1, stranger.getInputStream().read());
@@ -60,19 +60,19 @@ class PeerProxyTest {
     }
 
     @Test
-    void member_isHeard_butForWhatACutHoldsBackUntilItIsHealed() throws IOException {
+    void blockedLink_holdsDataBackUntilHealed() throws IOException {
         startProxy(ProcessHandle.current().pid());
         try (Socket m1 = dial()) {
             m1.getOutputStream().write(1);
             try (Socket heard = m2.accept()) {
                 assertEquals(1, heard.getInputStream().read());
-                network.cut(List.of("m1", "m2"), (from, to) -> true);
+                network.block(List.of("m1", "m2"), (from, to) -> true);
                 m1.getOutputStream().write(2);
                 Await.until("one direction holds back data", TIMEOUT, () -> network.link("m1", "m2")
                         .hasHeldBack());
-                assertFalse(network.felt());
+                assertFalse(network.isEffective());
                 heard.getOutputStream().write(3);
-                Await.until("both directions hold back data", TIMEOUT, network::felt);
+                Await.until("both directions hold back data", TIMEOUT, network::isEffective);
                 assertEquals(0, heard.getInputStream().available());
                 network.heal();
                 assertEquals(2, heard.getInputStream().read());

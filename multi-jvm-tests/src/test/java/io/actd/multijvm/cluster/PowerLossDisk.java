@@ -18,10 +18,10 @@ import java.util.Map;
 final class PowerLossDisk implements AutoCloseable {
     private static final long BYTES = 2L << 30; // the file is sparse: only used blocks take space
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Shuts ext4 down without writing its journal, as ext4's own crash tests do: EXT4_IOC_SHUTDOWN with NOLOGFLUSH. */
-    private static final String POWER_FAILS =
+    private static final String SHUTDOWN_SCRIPT =
             "$how = pack('L', 2); open(D, '<', $ARGV[0]) && ioctl(D, 0x8004587d, $how) or die $!";
 
     private final Path directory;
@@ -46,33 +46,33 @@ final class PowerLossDisk implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        SmallDisk.must("mkfs.ext4", "-q", "-F", image.toString());
+        SmallDisk.runOrFail("mkfs.ext4", "-q", "-F", image.toString());
         PowerLossDisk disk = new PowerLossDisk(directory, image);
         disk.mount();
         return disk;
     }
 
     private void mount() {
-        SmallDisk.must("mount", "-o", "loop", image.toString(), directory.toString());
+        SmallDisk.runOrFail("mount", "-o", "loop", image.toString(), directory.toString());
     }
 
     /** Cuts the power: from now on every write and every sync fails. */
     void cutPower() {
-        SmallDisk.must("perl", "-e", POWER_FAILS, directory.toString());
+        SmallDisk.runOrFail("perl", "-e", SHUTDOWN_SCRIPT, directory.toString());
     }
 
     /** Mounts the disk again, with the synced data only. No process may have a file open on it. */
-    void comeBack() {
+    void remount() {
         close();
         mount();
     }
 
     @Override
     public void close() {
-        Await.until("nobody uses " + directory, PATIENCE, () -> succeeds("umount", directory.toString()));
+        Await.until("nobody uses " + directory, TIMEOUT, () -> succeeds("umount", directory.toString()));
     }
 
-    private static boolean succeeds(String... words) {
-        return ExternalCommand.run(List.of(words), Map.of(), "").exitCode() == 0;
+    private static boolean succeeds(String... args) {
+        return ExternalCommand.run(List.of(args), Map.of(), "").exitCode() == 0;
     }
 }

@@ -29,14 +29,14 @@ public record ScrapedMetrics(String text) {
     /** Scrapes the metrics as soon as the member responds. */
     public static ScrapedMetrics await(ServerProcess process, Duration timeout) {
         String name = "metrics of " + process.config().name();
-        return Await.seldom(name, timeout, () -> Optional.of(of(process))
+        return Await.pollSlowly(name, timeout, () -> Optional.of(of(process))
                 .filter(page -> !page.text().isEmpty()));
     }
 
     /** The time in the Date header of the member's response, if it responds. */
     static Optional<Instant> date(ServerProcess process) {
         return page(process)
-                .flatMap(answer -> answer.headers().firstValue("date"))
+                .flatMap(response -> response.headers().firstValue("date"))
                 .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
                         .toInstant());
     }

@@ -14,32 +14,32 @@ import java.util.Map;
 /**
  * Slows down a member's WAL syncs through a failpoint, while a trigger file exists.
  *
- * @param mark the trigger file
+ * @param triggerFile the trigger file
  */
-record SlowDisk(Path mark) {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+record SlowDisk(Path triggerFile) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final double LONG_SYNC_SECONDS = 0.5;
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
 
     /** The environment variables with which the process can have syncs of this length. */
     Map<String, String> environment(Duration sync) {
-        return FailpointSchedule.environment("wal-in-sync=sleep(" + sync.toMillis() + ")@" + mark);
+        return FailpointSchedule.environment("wal-in-sync=sleep(" + sync.toMillis() + ")@" + triggerFile);
     }
 
     /** Makes syncs slow, and returns once a slow sync has been observed. */
     void begin(ServerProcess process) {
-        ScrapedMetrics before = ScrapedMetrics.await(process, PATIENCE);
+        ScrapedMetrics before = ScrapedMetrics.await(process, TIMEOUT);
         try {
-            Files.createFile(mark);
+            Files.createFile(triggerFile);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Await.seldom(process.config().name() + " reports slow syncs", PATIENCE, () -> ScrapedMetrics.of(process)
+        Await.pollSlowly(process.config().name() + " reports slow syncs", TIMEOUT, () -> ScrapedMetrics.of(process)
                 .meanSince(before, SYNCS)
                 .filter(seconds -> seconds > LONG_SYNC_SECONDS));
     }
 
     void end() {
-        Servers.delete(mark);
+        Servers.delete(triggerFile);
     }
 }

@@ -36,7 +36,7 @@ final class SmallDisk implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        must("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m,mode=0700", "actd-e2e", directory.toString());
+        runOrFail("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m,mode=0700", "actd-e2e", directory.toString());
         return new SmallDisk(directory);
     }
 
@@ -67,13 +67,13 @@ final class SmallDisk implements AutoCloseable {
 
     @Override
     public void close() {
-        must("umount", directory.toString());
+        runOrFail("umount", directory.toString());
     }
 
-    static void must(String... words) {
-        ExternalCommand.Result result = ExternalCommand.run(List.of(words), Map.of(), "");
+    static void runOrFail(String... args) {
+        ExternalCommand.Result result = ExternalCommand.run(List.of(args), Map.of(), "");
         if (result.exitCode() != 0) {
-            throw new IllegalStateException(String.join(" ", words) + ": " + result.all());
+            throw new IllegalStateException(String.join(" ", args) + ": " + result.all());
         }
     }
 }

@@ -8,16 +8,16 @@ import java.util.List;
 
 /** Formats differences for the failure message. */
 final class Differences {
-    private static final int ENOUGH_CHARACTERS = 3_000;
-    private static final int ENOUGH_EVENTS = 5;
+    private static final int MAX_CHARACTERS = 3_000;
+    private static final int MAX_EVENTS = 5;
 
     private Differences() {}
 
     static String oneLine(Message message) {
         String text = TextFormat.printer().printToString(message).replaceAll("\\s+", " ");
-        return text.length() <= ENOUGH_CHARACTERS
+        return text.length() <= MAX_CHARACTERS
                 ? text
-                : text.substring(0, ENOUGH_CHARACTERS) + "… (" + message.getSerializedSize() + " bytes)";
+                : text.substring(0, MAX_CHARACTERS) + "… (" + message.getSerializedSize() + " bytes)";
     }
 
     /** The expected events of a watcher and those from each server, beginning with the first difference. */
@@ -35,17 +35,17 @@ final class Differences {
         }
         return "  events of " + watcher + " after the first " + same
                 + "\n  log:  " + from(same, log)
-                + "\n  etcd: " + from(same, ofEtcd) + ends(etcd)
-                + "\n  actd: " + from(same, ofActd) + ends(actd);
+                + "\n  etcd: " + from(same, ofEtcd) + cancellations(etcd)
+                + "\n  actd: " + from(same, ofActd) + cancellations(actd);
     }
 
     static Event withoutPrevious(Event event) {
         return event.toBuilder().clearPrevKv().build();
     }
 
-    private static List<Event> events(List<WatchResponse> answers) {
-        return answers.stream()
-                .flatMap(answer -> answer.getEventsList().stream())
+    private static List<Event> events(List<WatchResponse> responses) {
+        return responses.stream()
+                .flatMap(response -> response.getEventsList().stream())
                 .toList();
     }
 
@@ -53,15 +53,15 @@ final class Differences {
         return events.size() + " in all; "
                 + events.stream()
                         .skip(first)
-                        .limit(ENOUGH_EVENTS)
+                        .limit(MAX_EVENTS)
                         .map(Differences::oneLine)
                         .toList();
     }
 
-    private static String ends(List<WatchResponse> answers) {
-        return answers.stream()
+    private static String cancellations(List<WatchResponse> responses) {
+        return responses.stream()
                 .filter(WatchResponse::getCanceled)
-                .map(answer -> "; end " + oneLine(answer))
+                .map(response -> "; end " + oneLine(response))
                 .reduce("", String::concat);
     }
 }

@@ -62,15 +62,15 @@ public final class Differential {
     private Result run(int steps) {
         StepGenerator generator = new StepGenerator(seed, store);
         for (int i = 0; i < steps; i++) {
-            Optional<String> difference = playSafely(generator.next());
+            Optional<String> difference = runStepCatching(generator.next());
             if (difference.isPresent()) {
-                return new Result(seed, i, Optional.of(story(i, difference.get())));
+                return new Result(seed, i, Optional.of(describe(i, difference.get())));
             }
         }
         for (Step last : finalSteps()) {
-            Optional<String> difference = playSafely(last);
+            Optional<String> difference = runStepCatching(last);
             if (difference.isPresent()) {
-                return new Result(seed, steps, Optional.of(story(steps, difference.get())));
+                return new Result(seed, steps, Optional.of(describe(steps, difference.get())));
             }
         }
         return new Result(seed, steps, Optional.empty());
@@ -93,15 +93,15 @@ public final class Differential {
                 new Step.Call<>(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance()));
     }
 
-    private Optional<String> playSafely(Step step) {
+    private Optional<String> runStepCatching(Step step) {
         try {
-            return play(step);
+            return runStep(step);
         } catch (RuntimeException | AssertionError e) {
             return Optional.of("  no response: " + e);
         }
     }
 
-    private Optional<String> play(Step step) {
+    private Optional<String> runStep(Step step) {
         lastSteps.add(step.toString());
         if (lastSteps.size() > REMEMBERED_STEPS) {
             lastSteps.remove();
@@ -124,7 +124,7 @@ public final class Differential {
         if (actd instanceof StepResult.Failure failure && failure.code() == Status.Code.UNAVAILABLE) {
             return false; // even if both servers are unavailable
         }
-        if (etcd instanceof StepResult.Answer one && actd instanceof StepResult.Answer other) {
+        if (etcd instanceof StepResult.Success one && actd instanceof StepResult.Success other) {
             Message request =
                     switch (step) {
                         case Step.Call<?, ?> call -> call.request();
@@ -153,7 +153,10 @@ public final class Differential {
             while (!sameEvents(watcher, watcher.expected(log))) {
                 if (System.nanoTime() > deadline) {
                     return Optional.of(Differences.ofEvents(
-                            watcher, watcher.expected(log), etcd.answers(watcher.id()), actd.answers(watcher.id())));
+                            watcher,
+                            watcher.expected(log),
+                            etcd.responses(watcher.id()),
+                            actd.responses(watcher.id())));
                 }
                 LockSupport.parkNanos(1_000_000);
             }
@@ -168,9 +171,9 @@ public final class Differential {
     private boolean sameEvents(StoreView.Watcher watcher, List<Event> expected) {
         List<Event> ofEtcd = etcd.events(watcher.id());
         List<Event> ofActd = actd.events(watcher.id());
-        List<WatchResponse> endOfEtcd = ends(etcd.answers(watcher.id()));
-        boolean sameEnd = endOfEtcd.equals(ends(actd.answers(watcher.id())))
-                && endOfEtcd.isEmpty() != (watcher.isDoomed() || store.isCancelled(watcher));
+        List<WatchResponse> endOfEtcd = cancellations(etcd.responses(watcher.id()));
+        boolean sameEnd = endOfEtcd.equals(cancellations(actd.responses(watcher.id())))
+                && endOfEtcd.isEmpty() != (watcher.startsCompacted() || store.isCancelled(watcher));
         if (!sameEnd || store.isCancelled(watcher)) {
             return sameEnd && oneBeginsWithOther(ofEtcd, ofActd);
         }
@@ -193,10 +196,10 @@ public final class Differential {
         return true;
     }
 
-    private static List<WatchResponse> ends(List<WatchResponse> answers) {
-        return answers.stream()
+    private static List<WatchResponse> cancellations(List<WatchResponse> responses) {
+        return responses.stream()
                 .filter(WatchResponse::getCanceled)
-                .map(answer -> (WatchResponse) ResponseNormalizer.of(answer, answer))
+                .map(response -> (WatchResponse) ResponseNormalizer.of(response, response))
                 .toList();
     }
 
@@ -206,14 +209,14 @@ public final class Differential {
      */
     private Optional<String> splitRevision(Step.WatcherId watcher) {
         long last = 0;
-        for (WatchResponse answer : actd.answers(watcher)) {
-            List<Event> events = answer.getEventsList();
+        for (WatchResponse response : actd.responses(watcher)) {
+            List<Event> events = response.getEventsList();
             if (!events.isEmpty()) {
                 long from = events.get(0).getKv().getModRevision();
                 long to = events.get(events.size() - 1).getKv().getModRevision();
-                if (from <= last || answer.getHeader().getRevision() < to) {
+                if (from <= last || response.getHeader().getRevision() < to) {
                     return Optional.of(
-                            "  " + watcher + " after revision " + last + " got " + Differences.oneLine(answer));
+                            "  " + watcher + " after revision " + last + " got " + Differences.oneLine(response));
                 }
                 last = to;
             }
@@ -221,12 +224,13 @@ public final class Differential {
         return Optional.empty();
     }
 
-    private String story(int step, String difference) {
+    private String describe(int step, String difference) {
         List<String> earlier = new ArrayList<>(lastSteps);
         String failing = earlier.remove(earlier.size() - 1);
         return "seed " + seed + " differs at step " + step + " (store at " + store.revision() + ", compacted "
                 + store.compacted() + ")\n  " + failing + "\n" + difference + "\n  before:\n    "
-                + String.join("\n    ", earlier) + "\n  replay: multi-jvm-tests/scripts/differential-test --seed " + seed
+                + String.join("\n    ", earlier) + "\n  replay: multi-jvm-tests/scripts/differential-test --seed "
+                + seed
                 + " --ops " + (step + 1);
     }
 }

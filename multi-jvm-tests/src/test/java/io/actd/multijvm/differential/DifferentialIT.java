@@ -11,14 +11,14 @@ class DifferentialIT {
 
     @ParameterizedTest
     @ValueSource(longs = 1)
-    void sameRequests_haveSameAnswers(long seed) {
+    void randomRequests_getSameResponses(long seed) {
         compare(seed);
     }
 
     @Tag("soak")
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4, 5})
-    void moreRequests_haveSameAnswers(long seed) {
+    void moreSeeds_getSameResponses(long seed) {
         compare(seed);
     }
 

@@ -58,13 +58,13 @@ public final class DifferentialRun implements Callable<Integer> {
             etcd.awaitReady();
             actd.awaitReady();
             return Differential.run(seed, steps, etcd.endpoint(), actd.endpoint())
-                    .with(ending("etcd", etcd) + ending("actd", actd));
+                    .with(describeExit("etcd", etcd) + describeExit("actd", actd));
         } finally {
             servers.closeAll();
         }
     }
 
-    private static String ending(String name, ServerProcess server) {
+    private static String describeExit(String name, ServerProcess server) {
         return server.isAlive()
                 ? ""
                 : "  " + name + " has exited:\n" + server.log().tail(40);

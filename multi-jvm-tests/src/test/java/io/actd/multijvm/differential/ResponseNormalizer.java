@@ -25,14 +25,14 @@ final class ResponseNormalizer {
     private ResponseNormalizer() {}
 
     static Message of(Message request, Message response) {
-        Message answer = withoutIds(response);
-        if (request instanceof RangeRequest range && answer instanceof RangeResponse pairs) {
-            return range(range, pairs);
+        Message normalized = withoutIds(response);
+        if (request instanceof RangeRequest range && normalized instanceof RangeResponse keyValues) {
+            return range(range, keyValues);
         }
-        if (request instanceof TxnRequest txn && answer instanceof TxnResponse results) {
+        if (request instanceof TxnRequest txn && normalized instanceof TxnResponse results) {
             return txn(txn, results);
         }
-        if (answer instanceof LeaseLeasesResponse leases) {
+        if (normalized instanceof LeaseLeasesResponse leases) {
             return leases.toBuilder() // spec L-17
                     .clearLeases()
                     .addAllLeases(leases.getLeasesList().stream()
@@ -40,14 +40,14 @@ final class ResponseNormalizer {
                             .toList())
                     .build();
         }
-        if (answer instanceof LeaseTimeToLiveResponse left) {
+        if (normalized instanceof LeaseTimeToLiveResponse left) {
             return left.toBuilder() // spec L-16
                     .clearKeys()
                     .addAllKeys(
                             left.getKeysList().stream().sorted(KeyRange.ORDER).toList())
                     .build();
         }
-        return answer;
+        return normalized;
     }
 
     private static Message withoutIds(Message response) {
@@ -88,51 +88,51 @@ final class ResponseNormalizer {
     }
 
     private static RangeResponse range(RangeRequest request, RangeResponse response) {
-        List<KeyValue> pairs = new ArrayList<>(response.getKvsList());
+        List<KeyValue> keyValues = new ArrayList<>(response.getKvsList());
         if (request.getKeysOnly()) { // spec RG-9: the lease may be there or not
-            pairs.replaceAll(pair -> pair.toBuilder().clearLease().build());
+            keyValues.replaceAll(keyValue -> keyValue.toBuilder().clearLease().build());
         }
         if (request.getSortTarget() != SortTarget.KEY) {
-            tieless(request, pairs);
+            normalizeTies(request, keyValues);
         }
-        return response.toBuilder().clearKvs().addAllKvs(pairs).build();
+        return response.toBuilder().clearKvs().addAllKvs(keyValues).build();
     }
 
     /**
      * Key-values with equal sort values may come in any order (spec RG-12), so a limit may also exclude any of them.
      */
-    private static void tieless(RangeRequest request, List<KeyValue> pairs) {
+    private static void normalizeTies(RangeRequest request, List<KeyValue> keyValues) {
         boolean limited = request.getLimit() > 0;
         if (limited && request.getSortOrder() == SortOrder.NONE) {
-            pairs.replaceAll(pair -> KeyValue.getDefaultInstance()); // spec RG-13
+            keyValues.replaceAll(keyValue -> KeyValue.getDefaultInstance()); // spec RG-13
             return;
         }
         List<ByteString> order =
-                pairs.stream().map(pair -> sortValue(request, pair)).toList();
-        if (limited && !pairs.isEmpty()) {
+                keyValues.stream().map(keyValue -> sortValue(request, keyValue)).toList();
+        if (limited && !keyValues.isEmpty()) {
             ByteString last = order.get(order.size() - 1);
-            for (int i = 0; i < pairs.size(); i++) {
+            for (int i = 0; i < keyValues.size(); i++) {
                 if (order.get(i).equals(last)) {
-                    pairs.set(i, KeyValue.newBuilder().setValue(last).build());
+                    keyValues.set(i, KeyValue.newBuilder().setValue(last).build());
                 }
             }
         }
         int start = 0;
-        for (int i = 1; i <= pairs.size(); i++) {
-            if (i == pairs.size() || !order.get(i).equals(order.get(start))) {
-                pairs.subList(start, i).sort(Comparator.comparing(KeyValue::getKey, KeyRange.ORDER));
+        for (int i = 1; i <= keyValues.size(); i++) {
+            if (i == keyValues.size() || !order.get(i).equals(order.get(start))) {
+                keyValues.subList(start, i).sort(Comparator.comparing(KeyValue::getKey, KeyRange.ORDER));
                 start = i;
             }
         }
     }
 
-    private static ByteString sortValue(RangeRequest request, KeyValue pair) {
+    private static ByteString sortValue(RangeRequest request, KeyValue keyValue) {
         return switch (request.getSortTarget()) {
-            case VERSION -> number(pair.getVersion());
-            case CREATE -> number(pair.getCreateRevision());
-            case MOD -> number(pair.getModRevision());
-            case VALUE -> request.getKeysOnly() ? ByteString.EMPTY : pair.getValue();
-            case KEY, UNRECOGNIZED -> pair.getKey();
+            case VERSION -> number(keyValue.getVersion());
+            case CREATE -> number(keyValue.getCreateRevision());
+            case MOD -> number(keyValue.getModRevision());
+            case VALUE -> request.getKeysOnly() ? ByteString.EMPTY : keyValue.getValue();
+            case KEY, UNRECOGNIZED -> keyValue.getKey();
         };
     }
 

@@ -52,7 +52,7 @@ final class ServerConnection implements AutoCloseable {
             case Step.OpenWatch open -> CompletableFuture.completedFuture(open(open));
             case Step.CancelWatch cancel -> CompletableFuture.completedFuture(cancel(cancel.watcher()));
             case Step.KeepAlive keepAlive ->
-                CompletableFuture.completedFuture(new StepResult.Answer(client.keepAliveOnce(keepAlive.lease())));
+                CompletableFuture.completedFuture(new StepResult.Success(client.keepAliveOnce(keepAlive.lease())));
             case Step.GrantAndRevoke grant -> CompletableFuture.completedFuture(grantAndRevoke(grant.ttl()));
             case Step.AwaitWatches await -> throw new IllegalArgumentException("for both sides at once");
         };
@@ -64,8 +64,8 @@ final class ServerConnection implements AutoCloseable {
                 client.send(call.method(), call.request()),
                 new FutureCallback<R>() {
                     @Override
-                    public void onSuccess(R answer) {
-                        outcome.complete(new StepResult.Answer(answer));
+                    public void onSuccess(R response) {
+                        outcome.complete(new StepResult.Success(response));
                     }
 
                     @Override
@@ -81,27 +81,27 @@ final class ServerConnection implements AutoCloseable {
         WatchStream stream = streams.get(open.stream());
         int before = created[open.stream()]++;
         stream.create(open.request());
-        List<WatchResponse> answers = awaitAnswers(stream.stream(), WatchResponse::getCreated, before + 1);
-        return new StepResult.Answer(answers.get(before));
+        List<WatchResponse> responses = awaitResponses(stream.stream(), WatchResponse::getCreated, before + 1);
+        return new StepResult.Success(responses.get(before));
     }
 
     private StepResult cancel(Step.WatcherId watcher) {
         WatchStream stream = streams.get(watcher.stream());
         stream.cancel(watcher.id());
-        return new StepResult.Answer(awaitAnswers(stream.stream(), answer -> isEnd(answer, watcher), 1)
+        return new StepResult.Success(awaitResponses(stream.stream(), response -> isCancellation(response, watcher), 1)
                 .get(0));
     }
 
-    private static boolean isEnd(WatchResponse answer, Step.WatcherId watcher) {
-        return answer.getCanceled() && !answer.getCreated() && answer.getWatchId() == watcher.id();
+    private static boolean isCancellation(WatchResponse response, Step.WatcherId watcher) {
+        return response.getCanceled() && !response.getCreated() && response.getWatchId() == watcher.id();
     }
 
-    private static List<WatchResponse> awaitAnswers(
-            DuplexStream<?, WatchResponse> stream, Predicate<WatchResponse> property, int howMany) {
+    private static List<WatchResponse> awaitResponses(
+            DuplexStream<?, WatchResponse> stream, Predicate<WatchResponse> property, int count) {
         return Await.value("watch response", TIMEOUT, () -> {
             List<WatchResponse> found =
-                    stream.answers().stream().filter(property).toList();
-            return found.size() >= howMany ? Optional.of(found) : Optional.empty();
+                    stream.responses().stream().filter(property).toList();
+            return found.size() >= count ? Optional.of(found) : Optional.empty();
         });
     }
 
@@ -115,7 +115,7 @@ final class ServerConnection implements AutoCloseable {
         client.call(
                 LeaseGrpc.getLeaseRevokeMethod(),
                 LeaseRevokeRequest.newBuilder().setID(granted.getID()).build());
-        return new StepResult.Answer(granted.toBuilder().clearID().build());
+        return new StepResult.Success(granted.toBuilder().clearID().build());
     }
 
     /** All events up to this revision; waits until they have come. */
@@ -129,15 +129,16 @@ final class ServerConnection implements AutoCloseable {
     }
 
     /** All responses for one watcher so far, except the response to its create request. */
-    List<WatchResponse> answers(Step.WatcherId watcher) {
+    List<WatchResponse> responses(Step.WatcherId watcher) {
         for (int stream = 0; stream < STREAMS; stream++) {
-            List<WatchResponse> fresh = streams.get(stream).stream().answersFrom(sorted[stream]);
+            List<WatchResponse> fresh = streams.get(stream).stream().responsesFrom(sorted[stream]);
             sorted[stream] += fresh.size();
-            for (WatchResponse answer : fresh) {
-                if (!answer.getCreated()) {
+            for (WatchResponse response : fresh) {
+                if (!response.getCreated()) {
                     byWatcher
-                            .computeIfAbsent(new Step.WatcherId(stream, answer.getWatchId()), key -> new ArrayList<>())
-                            .add(answer);
+                            .computeIfAbsent(
+                                    new Step.WatcherId(stream, response.getWatchId()), key -> new ArrayList<>())
+                            .add(response);
                 }
             }
         }
@@ -146,8 +147,8 @@ final class ServerConnection implements AutoCloseable {
 
     /** All events of one watcher so far. */
     List<Event> events(Step.WatcherId watcher) {
-        return answers(watcher).stream()
-                .flatMap(answer -> answer.getEventsList().stream())
+        return responses(watcher).stream()
+                .flatMap(response -> response.getEventsList().stream())
                 .toList();
     }
 

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 
 /** Generates random steps. The same seed and the same responses lead to the same steps. */
 final class StepGenerator {
-    private static final int MOST_WATCHERS = 12;
+    private static final int MAX_WATCHERS = 12;
     private static final long LEASE_SECONDS = 100_000;
 
     private final SplittableRandom random;
@@ -107,7 +107,7 @@ final class StepGenerator {
     }
 
     private void watch() {
-        if (!store.open().isEmpty() && (store.open().size() >= MOST_WATCHERS || random.nextInt(3) == 0)) {
+        if (!store.open().isEmpty() && (store.open().size() >= MAX_WATCHERS || random.nextInt(3) == 0)) {
             var watcher = store.open().get(random.nextInt(store.open().size()));
             if (random.nextInt(4) == 0) {
                 planned.add(new Step.AwaitWatches());

@@ -7,7 +7,7 @@ import io.grpc.Status;
 sealed interface StepResult {
 
     /** A successful response. */
-    record Answer(Message message) implements StepResult {
+    record Success(Message message) implements StepResult {
         @Override
         public String toString() {
             return Differences.oneLine(message);

@@ -26,14 +26,14 @@ final class StoreView {
     record Watcher(Step.WatcherId id, WatchCreateRequest request, long from, long compactedAtOpening) {
 
         /** Whether it needs compacted history, so that it gets no event and is cancelled (spec W-9). */
-        boolean isDoomed() {
+        boolean startsCompacted() {
             return from < compactedAtOpening;
         }
 
         /** The events of this log that it must receive, without previous key-values. */
         List<Event> expected(List<Event> log) {
             ByteString start = request.getKey().isEmpty() ? KeyRange.ZERO : request.getKey(); // spec W-3
-            return isDoomed()
+            return startsCompacted()
                     ? List.of()
                     : log.stream()
                             .filter(event -> event.getKv().getModRevision() >= from)
@@ -52,15 +52,15 @@ final class StoreView {
     private final List<Watcher> open = new ArrayList<>();
 
     void learn(Step step, StepResult outcome) {
-        if (!(outcome instanceof StepResult.Answer answer)) {
+        if (!(outcome instanceof StepResult.Success response)) {
             return;
         }
-        learnRevision(answer.message());
+        learnRevision(response.message());
         switch (step) {
             case Step.Call<?, ?> call
             when call.request() instanceof CompactionRequest compaction -> compacted = compaction.getRevision();
             case Step.OpenWatch watch
-            when answer.message() instanceof WatchResponse created -> learnWatcher(watch, created);
+            when response.message() instanceof WatchResponse created -> learnWatcher(watch, created);
             case Step.CancelWatch cancel -> {
                 cancelled.add(cancel.watcher());
                 open.removeIf(watcher -> watcher.id().equals(cancel.watcher()));
@@ -85,7 +85,7 @@ final class StoreView {
         long from = start > 0 ? start : created.getHeader().getRevision() + 1; // spec W-5
         Watcher watcher = new Watcher(id, watch.request(), from, compacted);
         opened.put(id, watcher);
-        if (!watcher.isDoomed()) {
+        if (!watcher.startsCompacted()) {
             open.add(watcher);
         }
     }

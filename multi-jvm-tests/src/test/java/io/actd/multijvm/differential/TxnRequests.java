@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 
 /** Random transactions, some nested and some invalid. */
 final class TxnRequests {
-    private static final int DEEPEST = 3;
+    private static final int MAX_DEPTH = 3;
     private static final int TOO_MANY = 129;
 
     private final SplittableRandom random;
@@ -48,7 +48,7 @@ final class TxnRequests {
         if (dice < 1) {
             return op.build(); // spec TX-3
         }
-        if (dice < 15 && depth < DEEPEST) {
+        if (dice < 15 && depth < MAX_DEPTH) {
             return op.setRequestTxn(txn(depth + 1)).build();
         }
         if (dice < 45) {

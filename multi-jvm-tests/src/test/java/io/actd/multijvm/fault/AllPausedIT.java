@@ -19,11 +19,11 @@ class AllPausedIT {
     // track record L1: when the members resume, the election timeout and every lease TTL have elapsed, but no member
     // knows it yet
     @Test
-    void allStoppedAtOnce_nothingIsWritten_andTheyGoOnAsIfNothingHadBeen() {
+    void allMembersPaused_writesStopAndResume() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             cluster.members().forEach(ClusterMember::pause);
-            assertTrue(load.standsStill(FaultCluster.pause(i)));
+            assertTrue(load.writesStallFor(FaultCluster.pause(i)));
             cluster.members().forEach(ClusterMember::resume);
             load.awaitWrites(300);
         }

@@ -18,8 +18,8 @@ class BulkIT {
 
     // track record D18: many operations and a short log in memory; a member that was down catches up from disk
     @Test
-    void requestsOfAllKindsByTheThousand_whileMembersComeAndGo() {
-        Load load = cluster.alone()
+    void bulkLoadWithKillsAndPauses_keepsGuarantees() {
+        Load load = cluster.dedicated()
                 .start(3, "--snapshot-count=5000", "--snapshot-catchup-entries=1000")
                 .load()
                 .bulk(50, FaultCluster.times(14_000));

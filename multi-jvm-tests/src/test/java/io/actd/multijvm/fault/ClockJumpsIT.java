@@ -25,18 +25,18 @@ class ClockJumpsIT {
 
     // track record L2: leases and elections use only the monotonic clock
     @Test
-    void leadersWallClockJumpsAnHour_forthAndBack_andToAndFro_andItLeadsOn() {
-        Load load = cluster.withClockOfItsOwn("m1").start(3).load();
-        load.leasesMayEndLaterBy(
+    void leaderWallClockJumps_staysLeader() {
+        Load load = cluster.withFakeClock("m1").start(3).load();
+        load.allowLeaseExpiryDelay(
                 Duration.ofSeconds(1)); // libfaketime slows m1 down; a wrong use of its clock would cost an hour
-        ClusterMember jumpy = cluster.members().get(0);
-        assertTrue(cluster.leadsOn(jumpy, () -> {
+        ClusterMember skewed = cluster.members().get(0);
+        assertTrue(cluster.staysLeader(skewed, () -> {
             for (Duration off : List.of(HOUR, HOUR.negated())) {
-                jumpy.clockJump(off);
-                load.goOn(Duration.ofSeconds(3)).awaitWrites(100);
+                skewed.clockJump(off);
+                load.runFor(Duration.ofSeconds(3)).awaitWrites(100);
             }
             for (int i = 0; i < STROBES; i++) { // once a second, as often as libfaketime reads its file
-                jumpy.clockJump(i % 2 == 0 ? HOUR : Duration.ZERO);
+                skewed.clockJump(i % 2 == 0 ? HOUR : Duration.ZERO);
             }
             load.awaitWrites(100);
         }));

@@ -14,8 +14,8 @@ class ClusterPowerLostIT {
     final FaultCluster cluster = new FaultCluster();
 
     @Test
-    void allLosePowerAtOnce_startAgain_withEverythingAcknowledged() {
-        Load load = cluster.onDisksThatForget().start(3).load();
+    void allMembersLosePower_keepAcknowledgedWrites() {
+        Load load = cluster.onPowerLossDisks().start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             load.awaitWrites(300);
             cluster.losePowerEverywhere();

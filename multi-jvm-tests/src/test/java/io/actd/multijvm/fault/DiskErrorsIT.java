@@ -15,14 +15,14 @@ class DiskErrorsIT {
     final FaultCluster cluster = new FaultCluster();
 
     @Test
-    void diskOfTheLeaderFails_itEndsWithTheReason_theOthersGoOn_andItComesBack() {
-        Load load = cluster.onDisksThatForget().start(3).load();
+    void leaderDiskFails_exitsWithReasonAndRejoins() {
+        Load load = cluster.onPowerLossDisks().start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            ClusterMember ill = cluster.leader();
-            ill.diskErrors();
+            ClusterMember failing = cluster.leader();
+            failing.injectDiskErrors();
             load.awaitWrites(200);
-            ill.diskIsWell();
-            ill.restart();
+            failing.repairDisk();
+            failing.restart();
             load.awaitWrites(200);
         }
     }

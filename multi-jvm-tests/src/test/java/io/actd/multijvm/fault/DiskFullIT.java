@@ -21,15 +21,15 @@ class DiskFullIT {
     final FaultCluster cluster = new FaultCluster();
 
     @Test
-    void fullDiskOfAFollowersStore_endsItWithTheReason_andDisturbsNobodyElse() {
+    void followerStoreDiskFull_exitsWithReasonWhileWritesContinue() {
         Load load = cluster.onDisksOf(768, SmallDiskContent.STORE)
                 .start(3, "--disk-reserve-bytes=0")
                 .load();
         ClusterMember full = cluster.followers().get(0);
         cluster.fillDisk(full, SOON_FULL);
-        load.flood(60, 400, 128 << 10);
-        full.endsForWantOfSpace();
-        full.refusesItsDisk();
+        load.sendBurst(60, 400, 128 << 10);
+        full.awaitExitOnFullDisk();
+        full.assertStartFailsOnFullDisk();
         load.awaitWrites(300);
         cluster.freeDisk(full);
         full.restart();

@@ -20,7 +20,7 @@ class DiskLostIT {
 
     // docs/operations/lost-disks.md
     @Test
-    void lostUnderLoad_memberIsStartedAgain_andVotesWithoutAnOperator() {
+    void diskLostUnderLoad_memberVotesAgainWithoutOperator() {
         Load load = cluster.start(3).load().probe();
         SplittableRandom random = new SplittableRandom(FaultCluster.seed());
         DowntimeLimit writes = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2));
@@ -28,7 +28,7 @@ class DiskLostIT {
         for (int i = 0; i < FaultCluster.times(3); i++) {
             List<ClusterMember> members = cluster.members();
             ClusterMember hit = members.get(random.nextInt(members.size()));
-            writes.measure(load, () -> vote.took(hit.loseDisk()));
+            writes.measure(load, () -> vote.addRound(hit.loseDisk()));
         }
         writes.check();
         vote.check();

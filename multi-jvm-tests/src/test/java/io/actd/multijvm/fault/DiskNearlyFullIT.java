@@ -27,26 +27,26 @@ class DiskNearlyFullIT {
     // track record D20; spec MT-7: writes must succeed again five seconds after there is space
     @ParameterizedTest
     @EnumSource
-    void nearlyFullDiskOfAFollower_stopsAllWrites_untilThereIsSpaceAndTheAlarmIsDisarmed(SmallDiskContent what) {
+    void followerDiskNearlyFull_rejectsWritesUntilAlarmIsDisarmed(SmallDiskContent what) {
         Load load = cluster.onDisksOf(768, what).start(3).load();
-        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(5));
-        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(5));
+        for (int i = 0; i < FaultCluster.times(1) || limit.needsAnotherRound(i); i++) {
             ClusterMember full = cluster.followers().get(i % 2);
             cluster.fillDisk(full, NEARLY_FULL);
             cluster.awaitNoSpaceAlarm(full);
             for (ClusterMember member : cluster.members()) {
                 try (DiskSpaceClient client = new DiskSpaceClient(member)) {
-                    client.isRefusedSpace();
-                    client.canRead();
+                    client.assertWritesRejected();
+                    client.assertReadable();
                 }
             }
             cluster.freeDisk(full);
             long freed = System.nanoTime();
             cluster.disarm(full);
             load.awaitWrites(1);
-            bound.took(Duration.ofNanos(System.nanoTime() - freed));
+            limit.addRound(Duration.ofNanos(System.nanoTime() - freed));
             load.awaitWrites(200);
         }
-        bound.check();
+        limit.check();
     }
 }

@@ -25,31 +25,31 @@ class DiskSlowIT {
     // Until the leader transfers leadership, only its own syncs and lease grants are slow: it applies a grant after its
     // own sync, which starts after the previous sync.
     @Test
-    void leaderWhoseSyncsTakeTwoSeconds_handsOver_holdsUpNobodyElse_andNoLeaseIsLost() {
+    void slowLeaderDisk_transfersLeadershipAndKeepsThroughput() {
         Load load = cluster.start(3).load();
         ClusterMember slow = cluster.followers().get(0);
-        slow.restartOnDiskThatMayBeSlow(SYNC);
-        load.leasesMayEndLaterBy(SYNC.multipliedBy(2));
-        DowntimeLimit bound = DowntimeLimit.leadershipMovesWithin(Duration.ofSeconds(3));
+        slow.restartWithSyncDelay(SYNC);
+        load.allowLeaseExpiryDelay(SYNC.multipliedBy(2));
+        DowntimeLimit limit = DowntimeLimit.leadershipMovesWithin(Duration.ofSeconds(3));
         double best = 0;
         for (int i = 0;
-                i < TRIES && (best < 0.25 || bound.wantsMoreThan(i));
+                i < TRIES && (best < 0.25 || limit.needsAnotherRound(i));
                 i++) { // other load on this host may also slow down a sample
-            best = Math.max(best, whileSlow(load, slow, bound));
+            best = Math.max(best, whileSlow(load, slow, limit));
         }
         // Clients that waited for a slow sync at each write would be a hundred times slower.
         assertTrue(best >= 0.25, "writes a second at best " + best + " of those before");
-        bound.check();
+        limit.check();
     }
 
-    private double whileSlow(Load load, ClusterMember slow, DowntimeLimit bound) {
+    private double whileSlow(Load load, ClusterMember slow, DowntimeLimit limit) {
         cluster.moveLeader(slow);
         double usual = load.writesPerSecond("DiskSlowIT, before", SAMPLE);
         long begin = System.nanoTime();
         slow.slowDisk();
         double slowly = load.writesPerSecond("DiskSlowIT, slow", SAMPLE);
         cluster.awaitOtherLeader(slow);
-        bound.took(load.untilAnotherLed(begin));
+        limit.addRound(load.timeUntilNewLeader(begin));
         slow.fastDisk();
         load.awaitWrites(200);
         return slowly / usual;

@@ -18,11 +18,11 @@ class FollowerInboundBlockedIT {
 
     // thesis §9.6 (pre-vote): however often the follower requests votes, the term does not increase
     @Test
-    void nothingReachesAFollower_writesGoOn_andTheLeaderStays() {
+    void followerInboundBlocked_leaderStaysAndWritesContinue() {
         Load load = cluster.start(3).load();
-        assertTrue(cluster.leadsOn(cluster.leader(), () -> {
+        assertTrue(cluster.staysLeader(cluster.leader(), () -> {
             cluster.isolateInbound(cluster.followers().get(0));
-            load.goOn(Duration.ofSeconds(4)).awaitWrites(200);
+            load.runFor(Duration.ofSeconds(4)).awaitWrites(200);
             cluster.heal();
             load.awaitWrites(200);
         }));

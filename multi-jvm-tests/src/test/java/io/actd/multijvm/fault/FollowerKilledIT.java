@@ -15,7 +15,7 @@ class FollowerKilledIT {
     final FaultCluster cluster = new FaultCluster();
 
     @Test
-    void killedUnderLoad_isMissedByNobody_andCatchesUp() {
+    void followerKilledUnderLoad_catchesUp() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember killed = cluster.followers().get(i % 2);

@@ -34,7 +34,7 @@ class JetcdApplicationIT {
     final FaultCluster cluster = new FaultCluster();
 
     @Test
-    void killedRestartedWipedAndAddedAgain_leaderMoved_jetcdLosesNothing() {
+    void membersKilledRestartedAndReplaced_jetcdLosesNothing() {
         Load load = cluster.start(3).load().jetcd(cluster.endpoints());
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember killed = cluster.leader();

@@ -21,16 +21,16 @@ class LeaderInboundBlockedIT {
     // one-way partition; thesis §6.2: the leader must step down by itself, because the followers still receive its
     // heartbeats
     @Test
-    void nothingReachesTheLeader_itGivesUp_andAnotherTakesOver() {
+    void leaderInboundBlocked_anotherMemberTakesOver() {
         Load load = cluster.start(3).load().probe();
-        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
-        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
+        for (int i = 0; i < FaultCluster.times(1) || limit.needsAnotherRound(i); i++) {
             ClusterMember old = cluster.leader();
-            bound.measure(load, () -> cluster.isolateInbound(old));
+            limit.measure(load, () -> cluster.isolateInbound(old));
             assertNotEquals(old, cluster.leader());
             cluster.heal();
             load.awaitWrites(200);
         }
-        bound.check();
+        limit.check();
     }
 }

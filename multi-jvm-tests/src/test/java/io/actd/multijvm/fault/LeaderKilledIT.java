@@ -16,15 +16,15 @@ class LeaderKilledIT {
 
     // track record D1, R2, R3, L6
     @Test
-    void killedUnderLoad_anotherTakesOver_andItComesBack() {
+    void leaderKilledUnderLoad_isReplacedAndRejoins() {
         Load load = cluster.start(3).load().probe();
-        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2));
-        for (int i = 0; i < FaultCluster.times(2) || bound.wantsMoreThan(i); i++) {
+        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2));
+        for (int i = 0; i < FaultCluster.times(2) || limit.needsAnotherRound(i); i++) {
             ClusterMember killed = cluster.leader();
-            bound.measure(load, killed::kill);
+            limit.measure(load, killed::kill);
             killed.restart();
             load.awaitWrites(200);
         }
-        bound.check();
+        limit.check();
     }
 }

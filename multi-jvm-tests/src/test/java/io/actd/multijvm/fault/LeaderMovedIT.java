@@ -15,12 +15,12 @@ class LeaderMovedIT {
 
     // thesis §3.10
     @Test
-    void movedUnderLoad_againAndAgain_nothingIsLost() {
+    void repeatedTransfersUnderLoad_loseNothing() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(4); i++) {
             cluster.moveLeader(cluster.followers().get(i % 2));
             load.awaitWrites(100);
         }
-        load.awaitLeasesEnded(3);
+        load.awaitLeasesExpired(3);
     }
 }

@@ -20,17 +20,17 @@ class LeaderOutboundBlockedIT {
 
     // one-way partition: the leader receives messages, but the followers receive none from it
     @Test
-    void nothingTheLeaderSaysArrives_anotherTakesOver() {
+    void leaderOutboundBlocked_anotherMemberTakesOver() {
         Load load = cluster.start(3).load().probe();
-        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
-        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
+        for (int i = 0; i < FaultCluster.times(1) || limit.needsAnotherRound(i); i++) {
             ClusterMember old = cluster.leader();
-            bound.measure(load, () -> cluster.isolateOutbound(old));
+            limit.measure(load, () -> cluster.isolateOutbound(old));
             assertNotEquals(old, cluster.leader());
             cluster.heal();
             load.awaitWrites(200);
         }
-        load.awaitLeasesEnded(3);
-        bound.check();
+        load.awaitLeasesExpired(3);
+        limit.check();
     }
 }

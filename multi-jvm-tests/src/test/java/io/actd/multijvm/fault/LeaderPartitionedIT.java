@@ -20,17 +20,17 @@ class LeaderPartitionedIT {
 
     // track record R2; raft §8
     @Test
-    void cutOffBothWays_anotherTakesOver_andTheOldOneStepsDown() {
+    void leaderPartitioned_anotherMemberTakesOver() {
         Load load = cluster.start(3).load().probe();
-        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
-        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
+        for (int i = 0; i < FaultCluster.times(1) || limit.needsAnotherRound(i); i++) {
             ClusterMember old = cluster.leader();
-            bound.measure(load, () -> cluster.partition(old));
+            limit.measure(load, () -> cluster.partition(old));
             assertNotEquals(old, cluster.leader());
             cluster.heal();
             load.awaitWrites(200);
         }
-        load.awaitLeasesEnded(3);
-        bound.check();
+        load.awaitLeasesExpired(3);
+        limit.check();
     }
 }

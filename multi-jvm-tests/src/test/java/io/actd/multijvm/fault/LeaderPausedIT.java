@@ -18,12 +18,12 @@ class LeaderPausedIT {
 
     // track record R1, L1: the old leader serves no stale read and expires no lease
     @Test
-    void stoppedForSeconds_anotherTakesOver_andNothingOldComesFromIt() {
+    void leaderPaused_isReplacedAndServesNothingStale() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember old = cluster.leader();
             old.pause();
-            load.goOn(FaultCluster.pause(i));
+            load.runFor(FaultCluster.pause(i));
             assertNotEquals(old, cluster.leader());
             old.resume();
             load.awaitWrites(300);

@@ -17,25 +17,25 @@ class LeadershipTransferIT {
     private static final int CLIENTS = 50;
 
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster().direct().alone();
+    final FaultCluster cluster = new FaultCluster().direct().dedicated();
 
     // thesis §3.10, spec OP-62
     @Test
-    void leaderMovedOrStopped_noClientWaitsLong_andNoWriteIsDoneTwice() {
+    void leaderMovedOrStopped_writesResumeQuicklyWithoutDuplicates() {
         cluster.start(3);
-        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(1));
+        DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(1));
         try (Writers writers = new Writers(CLIENTS, cluster.members())) {
             writers.awaitMore(1_000);
             for (int i = 0; i < FaultCluster.times(3); i++) {
                 writers.longestWait();
                 cluster.moveLeader(cluster.followers().get(i % 2));
                 writers.awaitMore(1_000);
-                bound.took(writers.longestWait());
+                limit.addRound(writers.longestWait());
 
                 ClusterMember stopped = cluster.leader();
                 stopped.stop();
                 writers.awaitMore(1_000);
-                bound.took(writers.longestWait());
+                limit.addRound(writers.longestWait());
                 stopped.restart();
                 writers.awaitMore(1_000);
             }
@@ -44,6 +44,6 @@ class LeadershipTransferIT {
                 writers.finish(client);
             }
         }
-        bound.check();
+        limit.check();
     }
 }

@@ -16,13 +16,13 @@ class LeaseStormIT {
 
     // track record L2, L6, L8, L9
     @Test
-    void hundredsOfLeases_overAChangeOfLeader_endInTime() {
+    void hundredsOfLeasesAcrossLeaderChange_expireOnTime() {
         Load load = cluster.start(3).load().leaseStorm(FaultCluster.times(100));
         load.awaitWrites(300);
         ClusterMember killed = cluster.leader();
         killed.kill();
         load.awaitWrites(100);
         killed.restart();
-        load.awaitLeasesEnded(FaultCluster.times(300));
+        load.awaitLeasesExpired(FaultCluster.times(300));
     }
 }

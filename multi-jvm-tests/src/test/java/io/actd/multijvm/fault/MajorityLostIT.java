@@ -19,12 +19,12 @@ class MajorityLostIT {
 
     // spec LM-1: nothing is acknowledged without a majority
     @Test
-    void twoOfThreeKilled_nothingIsWritten_untilTheyReturn() {
+    void twoOfThreeKilled_writesStopUntilRestart() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember survivor = cluster.followers().get(0);
             cluster.members().stream().filter(member -> member != survivor).forEach(ClusterMember::kill);
-            assertTrue(load.standsStill(Duration.ofSeconds(3)));
+            assertTrue(load.writesStallFor(Duration.ofSeconds(3)));
             cluster.restartAll();
             load.awaitWrites(200);
         }

@@ -16,7 +16,7 @@ class MemberReplacedIT {
 
     // the member is removed, wiped and added again; track record M5, W1
     @Test
-    void wipedRemovedAndAddedAgain_isLevelWithTheOthers() {
+    void memberWipedAndAddedAgain_catchesUp() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember replaced = cluster.followers().get(0);

@@ -18,11 +18,11 @@ class NetworkDisconnectedIT {
 
     // neither the other members nor the clients of the old leader get an error from the network
     @Test
-    void machineOfTheLeaderIsSilent_anotherTakesOver_andTheOldOneComesBack() {
-        Load load = cluster.onCables().start(3).load();
+    void leaderUnplugged_isReplacedAndRejoins() {
+        Load load = cluster.inNetworkNamespaces().start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember old = cluster.leader();
-            cluster.pullCable(old);
+            cluster.unplug(old);
             load.awaitWrites(200);
             assertNotEquals(old, cluster.leader());
             cluster.heal();

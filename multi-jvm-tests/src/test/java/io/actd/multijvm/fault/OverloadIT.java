@@ -21,7 +21,7 @@ class OverloadIT {
     /** The target ratio of the throughput after an overload to the baseline. Reaching it stops the rounds early. */
     private static final double GOODPUT = 0.8;
     /** The minimum ratio of the throughput after an overload to the baseline, even on a busy host. */
-    private static final double LEAST_AFTER = 0.5;
+    private static final double MIN_RECOVERY_RATIO = 0.5;
 
     private static final int VALUE_BYTES = 100;
     private static final int ROUNDS = 3;
@@ -31,23 +31,23 @@ class OverloadIT {
 
     // The throughput during the overload is only printed, because the sender takes CPU time from the members.
     @Test
-    void tenTimesWhatItBears_allThatIsAnsweredIsRight_andItRecovers() {
-        Load load = cluster.alone().start(3).load();
-        load.leasesMayEndLaterBy(OVERLOAD);
-        load.flood(300, 5_000, VALUE_BYTES);
+    void tenfoldOverload_staysCorrectAndRecovers() {
+        Load load = cluster.dedicated().start(3).load();
+        load.allowLeaseExpiryDelay(OVERLOAD);
+        load.sendBurst(300, 5_000, VALUE_BYTES);
         double meanwhile = 0;
         double after = 0;
         for (int i = 0; i < ROUNDS && after < GOODPUT; i++) {
-            LoadResult usual = load.flood(300, 10_000, VALUE_BYTES);
-            LoadResult peak = usual.faster(load.flood(3_000, 30_000, VALUE_BYTES));
-            LoadResult over = load.pour(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
-            assertTrue(over.answered() < over.sent(), "no overload: " + over);
-            LoadResult recovered = load.flood(300, 10_000, VALUE_BYTES);
+            LoadResult usual = load.sendBurst(300, 10_000, VALUE_BYTES);
+            LoadResult peak = usual.faster(load.sendBurst(3_000, 30_000, VALUE_BYTES));
+            LoadResult over = load.sendAtRate(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
+            assertTrue(over.onResponse() < over.sent(), "no overload: " + over);
+            LoadResult recovered = load.sendBurst(300, 10_000, VALUE_BYTES);
             System.out.printf("peak %s; overload: %s; after it %s%n", peak, over, recovered);
-            meanwhile = Math.max(meanwhile, over.of(peak));
-            after = Math.max(after, recovered.of(usual));
+            meanwhile = Math.max(meanwhile, over.ratioTo(peak));
+            after = Math.max(after, recovered.ratioTo(usual));
         }
         System.out.printf("goodput under overload %.2f of the peak, after it %.2f of the usual%n", meanwhile, after);
-        assertTrue(after >= LEAST_AFTER);
+        assertTrue(after >= MIN_RECOVERY_RATIO);
     }
 }

@@ -15,8 +15,8 @@ class PacketsLostIT {
 
     // TCP retransmits lost packets with exponential backoff
     @Test
-    void onePacketOfTenBetweenMembersIsLost_writesGoOn_andAllIsWellAfterwards() {
-        Load load = cluster.onANetworkThatMayLosePackets().start(3).load();
+    void tenPercentPacketLoss_writesContinue() {
+        Load load = cluster.withPacketLoss().start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             cluster.losePackets(10);
             load.awaitWrites(500);

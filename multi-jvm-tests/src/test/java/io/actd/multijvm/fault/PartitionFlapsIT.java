@@ -16,7 +16,7 @@ class PartitionFlapsIT {
 
     // a network that comes and goes faster than an election
     @Test
-    void leaderCutOffAndBackAgain_nothingIsLost_andWritesGoOnInBetween() {
+    void leaderPartitionFlaps_losesNothing() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             cluster.flap(4, Duration.ofMillis(400), cluster.leader());
@@ -24,6 +24,6 @@ class PartitionFlapsIT {
             cluster.flap(2, Duration.ofMillis(1500), cluster.leader());
             load.awaitWrites(100);
         }
-        load.awaitLeasesEnded(3);
+        load.awaitLeasesExpired(3);
     }
 }

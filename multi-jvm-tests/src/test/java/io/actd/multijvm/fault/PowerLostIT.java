@@ -16,15 +16,15 @@ class PowerLostIT {
 
     // track record D14: a member that comes back has all entries that it acknowledged
     @Test
-    void leaderAndFollowerByTurns_losePower_andComeBack() {
-        Load load = cluster.onDisksThatForget().start(3).load();
+    void leaderAndFollowerLosePowerInTurn_rejoin() {
+        Load load = cluster.onPowerLossDisks().start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            loses(cluster.leader(), load);
-            loses(cluster.followers().get(i % 2), load);
+            losePowerAndRestart(cluster.leader(), load);
+            losePowerAndRestart(cluster.followers().get(i % 2), load);
         }
     }
 
-    private static void loses(ClusterMember member, Load load) {
+    private static void losePowerAndRestart(ClusterMember member, Load load) {
         load.awaitWrites(100);
         member.losePower();
         load.awaitWrites(100);

@@ -18,11 +18,11 @@ class RingPartitionIT {
 
     // raft §5.3: a member gets no response from the member it can reach, so no member wins a majority
     @Test
-    void eachHearsOnlyTheOneBefore_nothingIsWritten_untilTheNetworkIsWhole() {
+    void oneWayRing_writesStopUntilHealed() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             cluster.ring();
-            assertTrue(load.standsStill(Duration.ofSeconds(3)));
+            assertTrue(load.writesStallFor(Duration.ofSeconds(3)));
             cluster.heal();
             load.awaitWrites(200);
         }

@@ -16,7 +16,7 @@ class RollingRestartIT {
 
     // jetcd's watch and leases survive the restart of every member
     @Test
-    void eachMemberRestarted_watchAndLeaseLiveOn() {
+    void rollingRestart_watchAndLeaseSurvive() {
         Load load = cluster.start(3).load().jetcd(cluster.endpoints());
         for (int i = 0; i < FaultCluster.times(1); i++) {
             for (ClusterMember member : cluster.members()) {

@@ -22,11 +22,11 @@ class SingleMemberDiskNearlyFullIT {
 
     // spec MT-3, MT-4, MT-7: requests that need no space still succeed, also after a restart
     @Test
-    void nearlyFullDisk_letsEverythingPassThatTakesNoSpace() {
+    void nearlyFullDisk_acceptsRequestsThatNeedNoSpace() {
         ClusterMember member =
                 cluster.onDisksOf(768, SmallDiskContent.LOG_AND_STORE).start(1).leader();
         try (DiskSpaceClient client = new DiskSpaceClient(member)) {
-            client.takesSpace();
+            client.writeData();
         }
         cluster.fillDisk(member, NEARLY_FULL);
         cluster.awaitNoSpaceAlarm(member);
@@ -34,16 +34,16 @@ class SingleMemberDiskNearlyFullIT {
         member.restart();
         cluster.awaitNoSpaceAlarm(member);
         try (DiskSpaceClient client = new DiskSpaceClient(member)) {
-            client.isRefusedSpace();
-            client.hasItsSpace();
-            client.givesSpaceBack();
+            client.assertWritesRejected();
+            client.assertDataPresent();
+            client.freeSpace();
             cluster.disarm(member);
             cluster.awaitNoSpaceAlarm(member); // the disk is still nearly full, so the alarm comes back
             cluster.freeDisk(member);
-            client.isRefusedSpace();
+            client.assertWritesRejected();
             cluster.disarm(member);
-            client.takesSpace();
-            client.hasItsSpace();
+            client.writeData();
+            client.assertDataPresent();
         }
     }
 }

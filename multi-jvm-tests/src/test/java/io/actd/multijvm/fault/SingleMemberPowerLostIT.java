@@ -28,8 +28,8 @@ class SingleMemberPowerLostIT {
 
     // track record D2: no other member has the data that the disk loses
     @Test
-    void onlyMember_losesPowerAgainAndAgain_andNothingAcknowledged() {
-        Load load = cluster.onDisksThatForget().start(1).load();
+    void repeatedPowerLoss_keepsAcknowledgedWrites() {
+        Load load = cluster.onPowerLossDisks().start(1).load();
         ClusterMember member = cluster.leader();
         for (int i = 0; i < FaultCluster.times(4); i++) {
             load.awaitWrites(200);
@@ -41,8 +41,8 @@ class SingleMemberPowerLostIT {
 
     // Large values take other paths to the disk: sparse WAL segments, and batches that become SST files at once.
     @Test
-    void onlyMember_losesPowerAmidLargeValues_andNoneThatWasAcknowledged() {
-        ClusterMember member = cluster.onDisksThatForget().start(1).leader();
+    void powerLossDuringLargePuts_keepsAcknowledgedWrites() {
+        ClusterMember member = cluster.onPowerLossDisks().start(1).leader();
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
         for (int round = 1; round <= 3; round++) {
             int wanted = acknowledged.size() + 1200;
@@ -60,7 +60,7 @@ class SingleMemberPowerLostIT {
         try (EtcdClient client = member.connect()) {
             for (String key : acknowledged) {
                 var values = client.get(key).getKvsList().stream()
-                        .map(pair -> pair.getValue().toStringUtf8());
+                        .map(keyValue -> keyValue.getValue().toStringUtf8());
                 assertEquals(1, values.filter((key + FILLING)::equals).count(), key);
             }
         }

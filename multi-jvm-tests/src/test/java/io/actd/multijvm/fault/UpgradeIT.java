@@ -13,33 +13,33 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class UpgradeIT {
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster().ofAnEarlierBuild();
+    final FaultCluster cluster = new FaultCluster().withPreviousBuild();
 
     // spec OP-53
     @Test
-    void memberByMember_underLoad_andBackAsLongAsOneIsOld() {
+    void rollingUpgradeUnderLoad_isReversibleUntilComplete() {
         Load load = cluster.start(3).load().jetcd(cluster.endpoints());
         ClusterMember first = cluster.leader();
-        become(ServerUnderTest.ACTD, first, load);
+        switchBuild(ServerUnderTest.ACTD, first, load);
         cluster.moveLeader(first);
         for (ClusterMember other : cluster.followers()) {
-            become(ServerUnderTest.ACTD, other, load);
-            become(ServerUnderTest.EARLIER_ACTD, other, load);
+            switchBuild(ServerUnderTest.ACTD, other, load);
+            switchBuild(ServerUnderTest.PREVIOUS_ACTD, other, load);
             cluster.moveLeader(other);
         }
         for (ClusterMember other : cluster.members()) {
             if (other != first) {
-                become(ServerUnderTest.ACTD, other, load);
+                switchBuild(ServerUnderTest.ACTD, other, load);
             }
         }
         cluster.awaitVersion("3.7.0");
         load.awaitWrites(100);
-        load.awaitLeasesEnded(3);
+        load.awaitLeasesExpired(3);
         first.stop();
-        first.refusesToGoBack();
+        first.assertDowngradeRejected();
     }
 
-    private static void become(ServerUnderTest build, ClusterMember member, Load load) {
+    private static void switchBuild(ServerUnderTest build, ClusterMember member, Load load) {
         member.stop();
         load.awaitWrites(100);
         member.restartAs(build);

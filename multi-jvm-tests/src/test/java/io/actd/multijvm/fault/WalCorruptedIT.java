@@ -16,12 +16,12 @@ class WalCorruptedIT {
 
     // track record D12, D15: a member never truncates its WAL silently and never votes with corrupt state
     @Test
-    void oneBitOfAFollowersLog_isNoticed_andTheMemberReplacedWithoutAnOperator() {
+    void bitFlippedInFollowerWal_isDetectedAndRepaired() {
         Load load = cluster.start(3).load().awaitWrites(300);
-        ClusterMember damaged = cluster.followers().get(0);
-        damaged.kill();
-        damaged.flipBitInLog();
-        damaged.tellsOfItsLog_andIsReplaced();
+        ClusterMember corrupted = cluster.followers().get(0);
+        corrupted.kill();
+        corrupted.flipBitInWal();
+        corrupted.restartAndAssertWalCorruptionRepaired();
         load.awaitWrites(200);
     }
 }

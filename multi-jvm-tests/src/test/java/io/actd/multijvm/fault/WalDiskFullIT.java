@@ -19,7 +19,7 @@ class WalDiskFullIT {
 
     // A running member has already reserved its next segment. A starting member finds no space for it.
     @Test
-    void fullDiskOfAFollowersLog_endsItWithTheReason_andDisturbsNobodyElse() {
+    void followerWalDiskFull_exitsWithReasonWhileWritesContinue() {
         Load load = cluster.onDisksOf(768, SmallDiskContent.LOG)
                 .start(3, "--disk-reserve-bytes=0")
                 .load();
@@ -27,8 +27,8 @@ class WalDiskFullIT {
         full.stop();
         cluster.fillDisk(full, 1);
         full.restart();
-        load.flood(15, 600, 128 << 10); // more than its segment of 64 MiB can hold
-        full.endsForWantOfSpace();
+        load.sendBurst(15, 600, 128 << 10); // more than its segment of 64 MiB can hold
+        full.awaitExitOnFullDisk();
         load.awaitWrites(300);
         cluster.freeDisk(full);
         full.restart();

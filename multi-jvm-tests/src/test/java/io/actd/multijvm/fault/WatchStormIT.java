@@ -16,7 +16,7 @@ class WatchStormIT {
 
     // track record W1, W7, W13
     @Test
-    void hundredWatches_whileAFollowerIsPausedAndTheLeaderDies_seeTheLogAndNothingElse() {
+    void followerPausedAndLeaderKilled_hundredWatchesMatchTheLog() {
         Load load = cluster.start(3).load().watchStorm(99).awaitWrites(300);
         for (int i = 0; i < FaultCluster.times(1); i++) {
             ClusterMember slow = cluster.followers().get(0);

@@ -21,14 +21,14 @@ class WatchersIT {
 
     // track record W12
     @Test
-    void tenThousandWatchers_aThousandStopReading_allSeeEverythingOnce() {
-        cluster.alone().start(3);
-        try (ManyWatchers crowd = new ManyWatchers(cluster.members(), 10_000, 1_000)) {
-            crowd.putFor(Duration.ofSeconds(2));
-            crowd.stopReading();
-            crowd.putFor(Duration.ofSeconds(10));
-            crowd.readOn();
-            assertEquals(List.of(), crowd.problems());
+    void thousandOfTenThousandWatchersStall_allSeeEveryEventOnce() {
+        cluster.dedicated().start(3);
+        try (ManyWatchers watchers = new ManyWatchers(cluster.members(), 10_000, 1_000)) {
+            watchers.putFor(Duration.ofSeconds(2));
+            watchers.stopReading();
+            watchers.putFor(Duration.ofSeconds(10));
+            watchers.resumeReading();
+            assertEquals(List.of(), watchers.problems());
         }
     }
 }

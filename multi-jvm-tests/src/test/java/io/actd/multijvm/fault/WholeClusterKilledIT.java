@@ -12,7 +12,7 @@ class WholeClusterKilledIT {
     final FaultCluster cluster = new FaultCluster();
 
     @Test
-    void allKilledAtOnce_startAgain_withEverythingAcknowledged() {
+    void allMembersKilled_keepAcknowledgedWrites() {
         Load load = cluster.start(3).load();
         for (int i = 0; i < FaultCluster.times(1); i++) {
             load.awaitWrites(300);
@@ -20,6 +20,6 @@ class WholeClusterKilledIT {
             cluster.restartAll();
             load.awaitWrites(100);
         }
-        load.awaitLeasesEnded(3);
+        load.awaitLeasesExpired(3);
     }
 }

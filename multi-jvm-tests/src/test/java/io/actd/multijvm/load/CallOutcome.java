@@ -3,9 +3,9 @@ package io.actd.multijvm.load;
 /** The outcome of a call, as far as its client knows it. */
 enum CallOutcome {
     /** The server has executed the call. */
-    ANSWERED,
+    SUCCEEDED,
     /** The server has not executed the call. */
-    REFUSED,
+    REJECTED,
     /** The server may have executed the call, or may still execute it. */
     UNKNOWN;
 

@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 
 /** Compacts regularly, but keeps all history that other clients still need. Never compacts while a caller holds its lock. */
 final class CompactingClient {
-    private static final Duration BETWEEN = Duration.ofMillis(300);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final int BEHIND = 30;
+    private static final Duration INTERVAL = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int RETAINED_REVISIONS = 30;
 
     private final RecordingClient client;
     private final SplittableRandom random;
@@ -26,7 +26,7 @@ final class CompactingClient {
         this.client = client;
         this.random = random;
         this.seen = seen;
-        this.asked = client.recording().compacted();
+        this.asked = client.recorder().compacted();
     }
 
     RecordingClient client() {
@@ -34,26 +34,26 @@ final class CompactingClient {
     }
 
     /** Waits a moment, then compacts if there is anything to compact; false if the outcome is unknown. */
-    boolean step(BooleanSupplier ended) {
-        long until = System.nanoTime() + BETWEEN.toNanos();
-        while (System.nanoTime() < until && !ended.getAsBoolean()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+    boolean step(BooleanSupplier stopped) {
+        long until = System.nanoTime() + INTERVAL.toNanos();
+        while (System.nanoTime() < until && !stopped.getAsBoolean()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         synchronized (this) {
-            long revision = seen.getAsLong() - BEHIND;
+            long revision = seen.getAsLong() - RETAINED_REVISIONS;
             return revision <= asked || compact(revision);
         }
     }
 
     /** If the outcome of the last compaction is unknown, compacts once more, so that the compacted revision is known. */
     synchronized void finish() {
-        if (asked > client.recording().compacted()) {
+        if (asked > client.recorder().compacted()) {
             long last = asked + 1;
-            Await.until("a compaction goes through", PATIENCE, () -> {
+            Await.until("a compaction goes through", TIMEOUT, () -> {
                 if (!compact(last)) {
-                    client.moveOn();
+                    client.failOver();
                 }
-                return client.recording().compacted() == last;
+                return client.recorder().compacted() == last;
             });
         }
         client.close();

@@ -28,9 +28,9 @@ import java.util.function.IntPredicate;
 public final class ConcurrentLoad {
     /** Receives the result of each request, on the connection's thread. */
     interface Listener {
-        void answered(String server, Message request, long begin, Message response);
+        void onResponse(String server, Message request, long begin, Message response);
 
-        void failed(String server, Message request, long begin, Status status);
+        void onFailure(String server, Message request, long begin, Status status);
     }
 
     private static final long PERIOD_NANOS = 1_000_000;
@@ -47,21 +47,21 @@ public final class ConcurrentLoad {
     }
 
     /** Puts this many distinct keys at one server, and returns when all are acknowledged. */
-    public static void fill(ServerEndpoint server, int pairs, int valueBytes) {
+    public static void fill(ServerEndpoint server, int keyCount, int valueBytes) {
         Queue<Status> failures = new ConcurrentLinkedQueue<>();
         Listener counting = new Listener() {
             @Override
-            public void answered(String at, Message request, long begin, Message response) {}
+            public void onResponse(String at, Message request, long begin, Message response) {}
 
             @Override
-            public void failed(String at, Message request, long begin, Status status) {
+            public void onFailure(String at, Message request, long begin, Status status) {
                 failures.add(status);
             }
         };
-        new ConcurrentLoad(200, puts("fill", pairs, valueBytes), counting).run(List.of(server), pairs);
+        new ConcurrentLoad(200, puts("fill", keyCount, valueBytes), counting).run(List.of(server), keyCount);
         if (!failures.isEmpty()) {
             throw new IllegalStateException(
-                    failures.size() + " of " + pairs + " puts failed, the first with " + failures.peek());
+                    failures.size() + " of " + keyCount + " puts failed, the first with " + failures.peek());
         }
     }
 
@@ -75,8 +75,8 @@ public final class ConcurrentLoad {
     }
 
     /** Sends this many requests, spread evenly over the servers, and returns when all have completed. */
-    void run(List<? extends ServerEndpoint> servers, int howMany) {
-        onThreads(servers, first -> run(servers.get(first), first, servers.size(), number -> number < howMany));
+    void run(List<? extends ServerEndpoint> servers, int count) {
+        onThreads(servers, first -> run(servers.get(first), first, servers.size(), number -> number < count));
     }
 
     private static void onThreads(List<? extends ServerEndpoint> servers, IntConsumer work) {
@@ -95,32 +95,32 @@ public final class ConcurrentLoad {
     }
 
     /** Sends to one server until stopped, and returns when all requests have completed. */
-    void run(ServerEndpoint server, BooleanSupplier ended) {
-        run(server, 0, 1, number -> !ended.getAsBoolean());
+    void run(ServerEndpoint server, BooleanSupplier stopped) {
+        run(server, 0, 1, number -> !stopped.getAsBoolean());
     }
 
     /**
      * Sends requests at this rate until stopped, spread evenly over the servers. Does not wait for earlier requests,
      * but sends fewer if this host is too slow. Returns the number sent, when all have completed.
      */
-    int pour(List<? extends ServerEndpoint> servers, int perSecond, BooleanSupplier ended) {
+    int sendAtRate(List<? extends ServerEndpoint> servers, int perSecond, BooleanSupplier stopped) {
         AtomicInteger sent = new AtomicInteger();
-        onThreads(servers, first -> pour(servers.get(first), (double) perSecond / servers.size(), ended, sent));
+        onThreads(servers, first -> sendAtRate(servers.get(first), (double) perSecond / servers.size(), stopped, sent));
         return sent.get();
     }
 
-    private void pour(ServerEndpoint server, double perSecond, BooleanSupplier over, AtomicInteger numbers) {
-        Semaphore ended = new Semaphore(0);
+    private void sendAtRate(ServerEndpoint server, double perSecond, BooleanSupplier over, AtomicInteger numbers) {
+        Semaphore stopped = new Semaphore(0);
         int sent = 0;
         try (EtcdClient connection = server.connect()) {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             while (!over.getAsBoolean()) {
-                for (double due = perSecond * (System.nanoTime() - begun) / 1e9; sent < due; sent++) {
-                    send(connection, server.identity(), requests.apply(numbers.getAndIncrement()), ended);
+                for (double due = perSecond * (System.nanoTime() - startNanos) / 1e9; sent < due; sent++) {
+                    send(connection, server.identity(), requests.apply(numbers.getAndIncrement()), stopped);
                 }
                 LockSupport.parkNanos(PERIOD_NANOS);
             }
-            ended.acquire(sent);
+            stopped.acquire(sent);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -144,22 +144,22 @@ public final class ConcurrentLoad {
         FutureCallback<Message> callback = new FutureCallback<>() {
             @Override
             public void onSuccess(Message response) {
-                listener.answered(server, request, begin, response);
+                listener.onResponse(server, request, begin, response);
                 permits.release();
             }
 
             @Override
             public void onFailure(Throwable failure) {
-                listener.failed(server, request, begin, Status.fromThrowable(failure));
+                listener.onFailure(server, request, begin, Status.fromThrowable(failure));
                 permits.release();
             }
         };
         var response =
                 switch (request) {
-                    case PutRequest put -> connection.sendPatiently(KVGrpc.getPutMethod(), put);
-                    case RangeRequest range -> connection.sendPatiently(KVGrpc.getRangeMethod(), range);
-                    case DeleteRangeRequest delete -> connection.sendPatiently(KVGrpc.getDeleteRangeMethod(), delete);
-                    case TxnRequest txn -> connection.sendPatiently(KVGrpc.getTxnMethod(), txn);
+                    case PutRequest put -> connection.sendWhenReady(KVGrpc.getPutMethod(), put);
+                    case RangeRequest range -> connection.sendWhenReady(KVGrpc.getRangeMethod(), range);
+                    case DeleteRangeRequest delete -> connection.sendWhenReady(KVGrpc.getDeleteRangeMethod(), delete);
+                    case TxnRequest txn -> connection.sendWhenReady(KVGrpc.getTxnMethod(), txn);
                     default ->
                         throw new IllegalArgumentException(
                                 request.getDescriptorForType().getName());

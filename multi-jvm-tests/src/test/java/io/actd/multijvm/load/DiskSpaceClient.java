@@ -24,7 +24,7 @@ import java.time.Duration;
 
 /** A client that needs disk space for two keys and a lease, to test a nearly full disk (spec MT-3, MT-4, MT-7). */
 public final class DiskSpaceClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long LEASE = 7;
     private static final long TTL_SECONDS = 600;
 
@@ -36,44 +36,44 @@ public final class DiskSpaceClient implements AutoCloseable {
     }
 
     /** Writes the keys and grants the lease, which must succeed. */
-    public void takesSpace() {
+    public void writeData() {
         client.call(LeaseGrpc.getLeaseGrantMethod(), grant(LEASE));
         client.call(KVGrpc.getPutMethod(), put("a"));
         client.call(KVGrpc.getPutMethod(), put("k"));
     }
 
     /** Sends every kind of request that needs space. Each must be rejected. */
-    public void isRefusedSpace() {
+    public void assertWritesRejected() {
         RequestOp.Builder putting = RequestOp.newBuilder().setRequestPut(put("refused"));
-        isRefused(KVGrpc.getPutMethod(), put("refused"));
-        isRefused(
+        assertRejected(KVGrpc.getPutMethod(), put("refused"));
+        assertRejected(
                 KVGrpc.getTxnMethod(),
                 TxnRequest.newBuilder().addSuccess(putting).build());
-        isRefused(
+        assertRejected(
                 KVGrpc.getTxnMethod(),
                 TxnRequest.newBuilder().addFailure(putting).build());
-        isRefused(LeaseGrpc.getLeaseGrantMethod(), grant(LEASE + 1));
+        assertRejected(LeaseGrpc.getLeaseGrantMethod(), grant(LEASE + 1));
     }
 
-    private <Q extends Message, R extends Message> void isRefused(MethodDescriptor<Q, R> method, Q request) {
+    private <Q extends Message, R extends Message> void assertRejected(MethodDescriptor<Q, R> method, Q request) {
         assertEquals(
                 "RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded",
-                assertThrows(StatusRuntimeException.class, () -> ask(method, request))
+                assertThrows(StatusRuntimeException.class, () -> callWithRetries(method, request))
                         .getMessage());
     }
 
     /** Checks that reads still work. */
-    public void canRead() {
-        ask(KVGrpc.getRangeMethod(), get());
+    public void assertReadable() {
+        callWithRetries(KVGrpc.getRangeMethod(), get());
     }
 
     /** Makes an idempotent call, and retries while the server is unavailable. */
-    private <Q extends Message, R extends Message> R ask(MethodDescriptor<Q, R> method, Q request) {
-        return Await.answer(method.getFullMethodName(), PATIENCE, () -> client.call(method, request));
+    private <Q extends Message, R extends Message> R callWithRetries(MethodDescriptor<Q, R> method, Q request) {
+        return Await.retry(method.getFullMethodName(), TIMEOUT, () -> client.call(method, request));
     }
 
-    /** Checks that the data of {@link #takesSpace} exists: a key can be read and the lease can be kept alive. */
-    public void hasItsSpace() {
+    /** Checks that the data of {@link #writeData} exists: a key can be read and the lease can be kept alive. */
+    public void assertDataPresent() {
         assertEquals(
                 "of k",
                 client.call(KVGrpc.getRangeMethod(), get()).getKvs(0).getValue().toStringUtf8());
@@ -83,7 +83,7 @@ public final class DiskSpaceClient implements AutoCloseable {
     }
 
     /** Sends every kind of request that frees space: revoke, delete and compact. Each must succeed. */
-    public void givesSpaceBack() {
+    public void freeSpace() {
         client.call(
                 LeaseGrpc.getLeaseRevokeMethod(),
                 LeaseRevokeRequest.newBuilder().setID(LEASE).build());

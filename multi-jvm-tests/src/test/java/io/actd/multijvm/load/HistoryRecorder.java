@@ -23,14 +23,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Records the requests and responses of all clients of a fault test; thread-safe. */
 public final class HistoryRecorder {
     /** Status codes that a server uses only for requests that it did not execute. */
-    private static final Set<Status.Code> REFUSALS = Set.of(
+    private static final Set<Status.Code> REJECTION_CODES = Set.of(
             Status.Code.INVALID_ARGUMENT,
             Status.Code.NOT_FOUND,
             Status.Code.FAILED_PRECONDITION,
             Status.Code.OUT_OF_RANGE);
 
     /** Errors that also mean that the request was not executed, although their status codes have other meanings, too. */
-    private static final Set<String> REFUSED_FOR_NOW =
+    private static final Set<String> REJECTION_TEXTS =
             Set.of("etcdserver: too many requests", "etcdserver: mvcc: database space exceeded");
 
     private final List<Operation> operations = new ArrayList<>(); // guarded by this
@@ -38,7 +38,7 @@ public final class HistoryRecorder {
     private final List<Event> earlierLog = new ArrayList<>(); // guarded by this
     private final Set<Long> mayExpire = ConcurrentHashMap.newKeySet();
     private final AtomicInteger clients = new AtomicInteger();
-    private int fromEarlierStories; // guarded by this; number of their operations
+    private int earlierOperationCount; // guarded by this; number of their operations
     private long markNanos; // guarded by this
     private int writesSinceMark; // guarded by this
 
@@ -48,15 +48,15 @@ public final class HistoryRecorder {
         long begin = System.nanoTime();
         try {
             R response = connection.call(method, request);
-            answered(client, server, request, begin, response);
-            return CallOutcome.ANSWERED;
+            onResponse(client, server, request, begin, response);
+            return CallOutcome.SUCCEEDED;
         } catch (StatusRuntimeException e) {
-            return failed(client, server, request, begin, e.getStatus());
+            return onFailure(client, server, request, begin, e.getStatus());
         }
     }
 
     /** Records a response that has just arrived. */
-    void answered(int client, String server, Message request, long begin, Message response) {
+    void onResponse(int client, String server, Message request, long begin, Message response) {
         long end = System.nanoTime();
         add(new Operation(client, server, request, begin, end, new Operation.Success(response)));
     }
@@ -64,15 +64,15 @@ public final class HistoryRecorder {
     /**
      * Records a failure that has just occurred, and returns whether the request was rejected or its outcome is unknown.
      */
-    CallOutcome failed(int client, String server, Message request, long begin, Status status) {
+    CallOutcome onFailure(int client, String server, Message request, long begin, Status status) {
         String why = Optional.ofNullable(status.getDescription()).orElse("");
-        boolean refused = REFUSALS.contains(status.getCode()) || REFUSED_FOR_NOW.contains(why);
-        if (refused) {
+        boolean rejected = REJECTION_CODES.contains(status.getCode()) || REJECTION_TEXTS.contains(why);
+        if (rejected) {
             add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Failure(why)));
         } else if (!(request instanceof RangeRequest)) { // a read without a response proves nothing
             add(new Operation(client, server, request, begin, Long.MAX_VALUE, new Operation.Unknown()));
         }
-        return refused ? CallOutcome.REFUSED : CallOutcome.UNKNOWN;
+        return rejected ? CallOutcome.REJECTED : CallOutcome.UNKNOWN;
     }
 
     private synchronized void add(Operation operation) {
@@ -95,8 +95,8 @@ public final class HistoryRecorder {
         return operations.stream()
                 .filter(operation -> operation.request() instanceof CompactionRequest)
                 .filter(operation -> switch (operation.outcome()) {
-                    case Operation.Success answered -> true;
-                    case Operation.Failure refused -> refused.reason().equals(EtcdError.COMPACTED.text());
+                    case Operation.Success succeeded -> true;
+                    case Operation.Failure rejected -> rejected.reason().equals(EtcdError.COMPACTED.text());
                     case Operation.Unknown unknown -> false;
                 })
                 .mapToLong(operation -> ((CompactionRequest) operation.request()).getRevision())
@@ -119,11 +119,11 @@ public final class HistoryRecorder {
     }
 
     /** Finishes a test without violations: keeps its writes for the next test and drops its reads. */
-    public synchronized void endStory(List<Event> log) {
+    public synchronized void finishTest(List<Event> log) {
         earlierLog.clear();
         earlierLog.addAll(log);
         operations.removeIf(operation -> operation.request() instanceof RangeRequest);
-        fromEarlierStories = operations.size();
+        earlierOperationCount = operations.size();
     }
 
     /** The newest revision of earlier tests. The watches of this test start after it. */
@@ -134,22 +134,22 @@ public final class HistoryRecorder {
     }
 
     /** The event log of earlier tests and this one. */
-    synchronized List<Event> log(List<Event> ofThisStory) {
+    synchronized List<Event> log(List<Event> ofThisTest) {
         List<Event> log = new ArrayList<>(earlierLog);
-        log.addAll(ofThisStory);
+        log.addAll(ofThisTest);
         return log;
     }
 
     /** The number of operations of this test with a known outcome, which can therefore be checked. */
     public synchronized int count() {
-        return (int) ofThisStory().stream()
+        return (int) ofThisTest().stream()
                 .filter(operation -> !(operation.outcome() instanceof Operation.Unknown))
                 .count();
     }
 
     /** The operations of this test. */
-    synchronized List<Operation> ofThisStory() {
-        return List.copyOf(operations.subList(fromEarlierStories, operations.size()));
+    synchronized List<Operation> ofThisTest() {
+        return List.copyOf(operations.subList(earlierOperationCount, operations.size()));
     }
 
     /** The newest revision in any response. */
@@ -175,7 +175,7 @@ public final class HistoryRecorder {
 
     /** The 99th percentile of the latency of acknowledged writes that began after the mark, in milliseconds. */
     synchronized double p99SinceMark() {
-        double[] millis = ofThisStory().stream()
+        double[] millis = ofThisTest().stream()
                 .filter(operation -> operation.callNanos() >= markNanos)
                 .filter(operation -> operation.outcome() instanceof Operation.Success)
                 .filter(HistoryRecorder::isWrite)
@@ -190,7 +190,7 @@ public final class HistoryRecorder {
     }
 
     /** The longest time within these bounds in which no write was acknowledged. */
-    synchronized long longestSilenceNanos(long from, long to) {
+    synchronized long longestWriteGapNanos(long from, long to) {
         return UnavailabilityDetector.longest(
                 writesDone.stream().mapToLong(Long::longValue).toArray(), from, to);
     }

@@ -11,25 +11,25 @@ import org.junit.jupiter.api.Test;
 class HistoryRecorderTest {
     private static final PutRequest PUT = PutRequest.getDefaultInstance();
 
-    private final HistoryRecorder recording = new HistoryRecorder();
+    private final HistoryRecorder recorder = new HistoryRecorder();
 
     private CallOutcome failed(Status status) {
-        return recording.failed(0, "m1", PUT, System.nanoTime(), status);
+        return recorder.onFailure(0, "m1", PUT, System.nanoTime(), status);
     }
 
     @Test
-    void putThatFindsNoSpace_isRefused_andNotAnswered() {
+    void noSpaceError_isRecordedAsRejected() {
         Status noSpace = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
-        assertEquals(CallOutcome.REFUSED, failed(noSpace));
+        assertEquals(CallOutcome.REJECTED, failed(noSpace));
         assertEquals(
                 List.of(new Operation.Failure("etcdserver: mvcc: database space exceeded")),
-                recording.operations().stream().map(Operation::outcome).toList());
-        assertEquals(0, recording.writesSinceMark());
+                recorder.operations().stream().map(Operation::outcome).toList());
+        assertEquals(0, recorder.writesSinceMark());
     }
 
     @Test
-    void putThatTookTooLong_mayHaveBeenDone() {
+    void deadlineExceeded_isRecordedAsUnknown() {
         assertEquals(CallOutcome.UNKNOWN, failed(Status.DEADLINE_EXCEEDED));
-        assertEquals(1, recording.operations().size());
+        assertEquals(1, recorder.operations().size());
     }
 }

@@ -25,13 +25,13 @@ public final class HistoryVerifier {
     private static final Duration GRACE = Duration.ofMillis(Integer.getInteger("faults.grace", 2_000));
 
     private static final int WINDOW_OPERATIONS = 20;
-    private static final int MOST_WINDOWS = 1_000;
+    private static final int MAX_WINDOWS = 1_000;
 
     private final History history;
     private final MvccModel model;
     private final List<String> problems = new ArrayList<>();
-    private final String figures;
-    private final int changesOfLeader;
+    private final String summary;
+    private final int leaderChanges;
     private final int windows;
     private final long compacted;
 
@@ -40,39 +40,39 @@ public final class HistoryVerifier {
         this.model = replay(history.log());
         RevisionOrderChecker.check(history).forEach(violation -> problems.add(violation.toString()));
         WindowedLinearizabilityChecker.Result search =
-                WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MOST_WINDOWS);
+                WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MAX_WINDOWS);
         this.windows = search.windows();
         problems.addAll(search.failures());
-        problems.addAll(load.leases().wrong(history));
+        problems.addAll(load.leases().violations(history));
         problems.addAll(load.problemsOfJetcd(history.log()));
         LeaseExpiryChecker.Result lateness =
-                load.leases().late(history, ELECTION_TIMEOUT, GRACE.plus(load.leaseDelay()), load.endNanos());
+                load.leases().checkLateness(history, ELECTION_TIMEOUT, GRACE.plus(load.leaseDelay()), load.endNanos());
         // etcd 3.4 resets the TTL of every lease at each election (spec L-6).
         if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
             lateness.violations().forEach(violation -> problems.add(violation.toString()));
         }
-        this.changesOfLeader = lateness.leaderChanges();
-        this.compacted = load.recording().compacted();
-        List<Operation> operations = load.recording().ofThisStory();
+        this.leaderChanges = lateness.leaderChanges();
+        this.compacted = load.recorder().compacted();
+        List<Operation> operations = load.recorder().ofThisTest();
         long unknown = operations.stream()
                 .filter(operation -> operation.outcome() instanceof Operation.Unknown)
                 .count();
         long begin = operations.stream().mapToLong(Operation::callNanos).min().orElse(0);
-        this.figures =
+        this.summary =
                 "%d operations, %d without response, %d revisions, compacted to %d, %d ms without a write, %d leases expired, %d ms overdue, checked in %d ms"
                         .formatted(
                                 operations.size(),
                                 unknown,
                                 lastRevision(),
                                 compacted,
-                                load.recording().longestSilenceNanos(begin, load.endNanos()) / 1_000_000,
-                                load.leases().ended(),
+                                load.recorder().longestWriteGapNanos(begin, load.endNanos()) / 1_000_000,
+                                load.leases().expiredCount(),
                                 lateness.maxDelayNanos() / 1_000_000,
                                 (System.nanoTime() - load.endNanos()) / 1_000_000);
     }
 
     /** Stops the load and checks its history. */
-    public static HistoryVerifier on(Load load) {
+    public static HistoryVerifier verify(Load load) {
         return new HistoryVerifier(load, load.finish());
     }
 
@@ -82,8 +82,8 @@ public final class HistoryVerifier {
     }
 
     /** The number of leader changes during the lifetimes of expired leases. */
-    public int changesOfLeader() {
-        return changesOfLeader;
+    public int leaderChanges() {
+        return leaderChanges;
     }
 
     /** The number of windows of the history that {@link WindowedLinearizabilityChecker} has checked. */
@@ -92,8 +92,8 @@ public final class HistoryVerifier {
     }
 
     /** The numbers of operations, revisions, leases and so on, for the log. */
-    public String figures() {
-        return figures;
+    public String summary() {
+        return summary;
     }
 
     /** The newest revision, at which all members must agree. */
@@ -113,7 +113,7 @@ public final class HistoryVerifier {
     }
 
     /** All key-values at {@link #lastRevision}. */
-    public List<KeyValue> pairs() {
+    public List<KeyValue> keyValues() {
         return model.keyValues(KeyRange.ZERO, KeyRange.ZERO, lastRevision());
     }
 
@@ -123,7 +123,7 @@ public final class HistoryVerifier {
     }
 
     /** The events after the compacted revision. */
-    public List<Event> logBehindCompaction() {
+    public List<Event> logAfterCompaction() {
         return history.log().stream()
                 .filter(event -> event.getKv().getModRevision() > compacted)
                 .toList();

@@ -31,18 +31,18 @@ import java.util.function.BooleanSupplier;
  * responses are checked like those of the other clients.
  */
 final class JetcdApplication {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(30);
     private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(600);
     private static final long LONG_SECONDS = 10;
     private static final ByteSequence ALL = ByteSequence.from(new byte[] {0});
 
-    private final JetcdWatchInterceptor wire = new JetcdWatchInterceptor();
+    private final JetcdWatchInterceptor interceptor = new JetcdWatchInterceptor();
     private final List<Seen> view = new ArrayList<>(); // guarded by itself
     private final AtomicInteger writes = new AtomicInteger();
     private final Client jetcd;
-    private final HistoryRecorder recording;
-    private final BooleanSupplier ended;
+    private final HistoryRecorder recorder;
+    private final BooleanSupplier stopped;
     private final long begin;
     private final long lease;
     private volatile boolean closing;
@@ -51,10 +51,11 @@ final class JetcdApplication {
     private record Seen(long revision, ByteString key) {}
 
     /** Connects to these members, begins to watch, and keeps a lease alive. */
-    JetcdApplication(List<URI> endpoints, HistoryRecorder recording, BooleanSupplier ended) {
-        this.jetcd = Client.builder().endpoints(endpoints).interceptor(wire).build();
-        this.recording = recording;
-        this.ended = ended;
+    JetcdApplication(List<URI> endpoints, HistoryRecorder recorder, BooleanSupplier stopped) {
+        this.jetcd =
+                Client.builder().endpoints(endpoints).interceptor(interceptor).build();
+        this.recorder = recorder;
+        this.stopped = stopped;
         this.lease = get(jetcd.getLeaseClient().grant(LONG_SECONDS)).getID();
         jetcd.getLeaseClient().keepAlive(lease, new KeepAlives());
         this.begin = get(jetcd.getKVClient().get(ALL)).getHeader().getRevision() + 1;
@@ -77,12 +78,12 @@ final class JetcdApplication {
 
     /** Starts writing, reading and holding leases, until stopped. */
     List<Thread> start(SplittableRandom random, LeaseRecorder leases) {
-        JetcdCalls writer = new JetcdCalls(jetcd, recording);
+        JetcdCalls writer = new JetcdCalls(jetcd, recorder);
         RandomRequests written = new RandomRequests(writer.number(), random.split());
-        JetcdCalls reader = new JetcdCalls(jetcd, recording);
+        JetcdCalls reader = new JetcdCalls(jetcd, recorder);
         RandomRequests read = new RandomRequests(reader.number(), random.split());
-        JetcdCalls holder = new JetcdCalls(jetcd, recording);
-        JetcdLeases held = new JetcdLeases(jetcd.getLeaseClient(), holder, recording, leases);
+        JetcdCalls holder = new JetcdCalls(jetcd, recorder);
+        JetcdLeases held = new JetcdLeases(jetcd.getLeaseClient(), holder, recorder, leases);
         return List.of(
                 repeat("jetcd writer", () -> {
                     if (writer.put(
@@ -97,12 +98,12 @@ final class JetcdApplication {
                         pause(PAUSE_AFTER_FAILURE);
                     }
                 }),
-                repeat("jetcd lease holder", () -> held.liveOnce(() -> pause(BETWEEN_RENEWALS))));
+                repeat("jetcd lease holder", () -> held.holdOneLease(() -> pause(BETWEEN_RENEWALS))));
     }
 
     private Thread repeat(String name, Runnable step) {
         return Thread.ofPlatform().daemon().name(name).start(() -> {
-            while (!ended.getAsBoolean()) {
+            while (!stopped.getAsBoolean()) {
                 step.run();
             }
         });
@@ -110,7 +111,7 @@ final class JetcdApplication {
 
     private void pause(Duration time) {
         long until = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() < until && !ended.getAsBoolean()) {
+        while (System.nanoTime() < until && !stopped.getAsBoolean()) {
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
@@ -125,14 +126,14 @@ final class JetcdApplication {
     }
 
     /** Waits for this many further writes. */
-    void awaitWrites(int howMany) {
+    void awaitWrites(int count) {
         int before = writes.get();
-        Await.until(howMany + " writes of jetcd", PATIENCE, () -> writes.get() >= before + howMany);
+        Await.until(count + " writes of jetcd", TIMEOUT, () -> writes.get() >= before + count);
     }
 
     /** Waits for the events of this revision, checks that the lease is still alive, and closes the client. */
     void finish(long revision) {
-        Await.until("jetcd's event of revision " + revision, PATIENCE, () -> lastRevision() >= revision);
+        Await.until("jetcd's event of revision " + revision, TIMEOUT, () -> lastRevision() >= revision);
         long remaining = get(jetcd.getLeaseClient().timeToLive(lease, LeaseOption.DEFAULT))
                 .getTTL();
         if (remaining <= 0) {
@@ -151,12 +152,12 @@ final class JetcdApplication {
 
     /** Each watch that jetcd has created, for the checker. */
     List<History.Watch> watched() {
-        return wire.parts();
+        return interceptor.parts();
     }
 
     /** Describes the first difference between the events that jetcd delivered and those it asked for; empty if none. */
     List<String> problems(List<Event> log) {
-        Set<Long> skipped = wire.skipped();
+        Set<Long> skipped = interceptor.skipped();
         long last = lastRevision();
         List<Seen> expected = log.stream()
                 .map(event ->
@@ -166,7 +167,7 @@ final class JetcdApplication {
                 .toList();
         System.out.printf(
                 "jetcd: %d writes, %d events in %d parts, %d revisions it never asked for%n",
-                writes.get(), expected.size(), wire.parts().size(), skipped.size());
+                writes.get(), expected.size(), interceptor.parts().size(), skipped.size());
         synchronized (view) {
             for (int i = 0; i < Math.min(view.size(), expected.size()); i++) {
                 if (!view.get(i).equals(expected.get(i))) {
@@ -180,9 +181,9 @@ final class JetcdApplication {
         }
     }
 
-    private static <T> T get(CompletableFuture<T> answer) {
+    private static <T> T get(CompletableFuture<T> response) {
         try {
-            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -24,13 +24,13 @@ final class JetcdCalls {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Client jetcd;
-    private final HistoryRecorder recording;
+    private final HistoryRecorder recorder;
     private final int number;
 
-    JetcdCalls(Client jetcd, HistoryRecorder recording) {
+    JetcdCalls(Client jetcd, HistoryRecorder recorder) {
         this.jetcd = jetcd;
-        this.recording = recording;
-        this.number = recording.nextClient();
+        this.recorder = recorder;
+        this.number = recorder.nextClient();
     }
 
     int number() {
@@ -64,20 +64,20 @@ final class JetcdCalls {
     }
 
     private <A> boolean record(
-            Message request, long begin, CompletableFuture<A> answer, Function<A, Message> translated) {
+            Message request, long begin, CompletableFuture<A> response, Function<A, Message> translated) {
         try {
-            recording.answered(number, SERVER, request, begin, translated.apply(soon(answer)));
+            recorder.onResponse(number, SERVER, request, begin, translated.apply(await(response)));
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            recording.failed(number, SERVER, request, begin, Status.UNKNOWN.withCause(e));
+            recorder.onFailure(number, SERVER, request, begin, Status.UNKNOWN.withCause(e));
             return false;
         }
     }
 
     /** Waits at most two seconds for the response. */
-    static <A> A soon(CompletableFuture<A> answer) throws ExecutionException, TimeoutException {
+    static <A> A await(CompletableFuture<A> response) throws ExecutionException, TimeoutException {
         try {
-            return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -15,23 +15,23 @@ final class JetcdLeases {
 
     private final Lease jetcd;
     private final JetcdCalls calls;
-    private final HistoryRecorder recording;
-    private final LeaseRecorder book;
+    private final HistoryRecorder recorder;
+    private final LeaseRecorder leaseRecorder;
 
-    JetcdLeases(Lease jetcd, JetcdCalls calls, HistoryRecorder recording, LeaseRecorder book) {
+    JetcdLeases(Lease jetcd, JetcdCalls calls, HistoryRecorder recorder, LeaseRecorder leaseRecorder) {
         this.jetcd = jetcd;
         this.calls = calls;
-        this.recording = recording;
-        this.book = book;
+        this.recorder = recorder;
+        this.leaseRecorder = leaseRecorder;
     }
 
     /** Holds one lease, with a pause before each renewal. */
-    void liveOnce(Runnable pause) {
+    void holdOneLease(Runnable pause) {
         try {
             long sent = System.nanoTime();
-            long lease = JetcdCalls.soon(jetcd.grant(TTL_SECONDS)).getID();
-            recording.granted(lease); // it has no key yet
-            book.note(LeaseObservations.granted(lease, TTL_SECONDS, sent, System.nanoTime()));
+            long lease = JetcdCalls.await(jetcd.grant(TTL_SECONDS)).getID();
+            recorder.granted(lease); // it has no key yet
+            leaseRecorder.record(LeaseObservations.granted(lease, TTL_SECONDS, sent, System.nanoTime()));
             calls.put(keyOf(lease));
             for (int i = 0; i < RENEWALS; i++) {
                 pause.run();
@@ -51,20 +51,20 @@ final class JetcdLeases {
     }
 
     private void renew(long lease) {
-        LeaseObservations life = book.life(lease);
-        if (life.isRefused()) {
+        LeaseObservations observations = leaseRecorder.observationsOf(lease);
+        if (observations.isRejected()) {
             return;
         }
         long sent = System.nanoTime();
         try {
-            JetcdCalls.soon(jetcd.keepAliveOnce(lease));
-            book.note(life.renewed(sent, System.nanoTime()));
+            JetcdCalls.await(jetcd.keepAliveOnce(lease));
+            leaseRecorder.record(observations.renewed(sent, System.nanoTime()));
         } catch (ExecutionException e) {
             long now = System.nanoTime();
             boolean gone = e.getCause() instanceof EtcdException why && why.getErrorCode() == ErrorCode.NOT_FOUND;
-            book.note(gone ? life.refused(now) : life.tried(now));
+            leaseRecorder.record(gone ? observations.rejected(now) : observations.tried(now));
         } catch (TimeoutException unknown) {
-            book.note(life.tried(System.nanoTime()));
+            leaseRecorder.record(observations.tried(System.nanoTime()));
         }
     }
 }

@@ -20,27 +20,27 @@ final class JetcdResponses {
     static RangeResponse of(GetResponse get) {
         return RangeResponse.newBuilder()
                 .setHeader(header(get))
-                .addAllKvs(get.getKvs().stream().map(JetcdResponses::pair).toList())
+                .addAllKvs(get.getKvs().stream().map(JetcdResponses::keyValue).toList())
                 .setMore(get.isMore())
                 .setCount(get.getCount())
                 .build();
     }
 
-    private static ResponseHeader header(Response answer) {
+    private static ResponseHeader header(Response response) {
         return ResponseHeader.newBuilder()
-                .setRevision(answer.getHeader().getRevision())
-                .setRaftTerm(answer.getHeader().getRaftTerm())
+                .setRevision(response.getHeader().getRevision())
+                .setRaftTerm(response.getHeader().getRaftTerm())
                 .build();
     }
 
-    private static KeyValue pair(io.etcd.jetcd.KeyValue pair) {
+    private static KeyValue keyValue(io.etcd.jetcd.KeyValue keyValue) {
         return KeyValue.newBuilder()
-                .setKey(bytes(pair.getKey()))
-                .setValue(bytes(pair.getValue()))
-                .setCreateRevision(pair.getCreateRevision())
-                .setModRevision(pair.getModRevision())
-                .setVersion(pair.getVersion())
-                .setLease(pair.getLease())
+                .setKey(bytes(keyValue.getKey()))
+                .setValue(bytes(keyValue.getValue()))
+                .setCreateRevision(keyValue.getCreateRevision())
+                .setModRevision(keyValue.getModRevision())
+                .setVersion(keyValue.getVersion())
+                .setLease(keyValue.getLease())
                 .build();
     }
 

@@ -30,11 +30,11 @@ import java.util.Set;
  * class finds such gaps, which are not actd's fault.
  */
 final class JetcdWatchInterceptor implements ClientInterceptor {
-    private final List<Part> parts = new ArrayList<>(); // guarded by this, like its elements
+    private final List<WatchAttempt> parts = new ArrayList<>(); // guarded by this, like its elements
 
     /** The responses to one create request. */
-    private static final class Part {
-        private final List<History.TimedResponse> answers = new ArrayList<>();
+    private static final class WatchAttempt {
+        private final List<History.TimedResponse> responses = new ArrayList<>();
         private long from; // start revision asked for; 0 before the request
         private long last; // revision of the last event; 0 if none came
     }
@@ -43,14 +43,14 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         ClientCall<Q, R> call = next.newCall(method, options);
         return method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName())
-                ? new Heard<>(call)
+                ? new RecordingCall<>(call)
                 : call;
     }
 
-    private final class Heard<Q, R> extends SimpleForwardingClientCall<Q, R> {
-        private final Part part = new Part();
+    private final class RecordingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+        private final WatchAttempt part = new WatchAttempt();
 
-        Heard(ClientCall<Q, R> call) {
+        RecordingCall(ClientCall<Q, R> call) {
             super(call);
         }
 
@@ -59,9 +59,9 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
             super.start(
                     new SimpleForwardingClientCallListener<>(listener) {
                         @Override
-                        public void onMessage(R answer) {
-                            answered(part, ((MessageLite) answer).toByteString());
-                            super.onMessage(answer);
+                        public void onMessage(R response) {
+                            onResponse(part, ((MessageLite) response).toByteString());
+                            super.onMessage(response);
                         }
                     },
                     headers);
@@ -70,24 +70,25 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
         @Override
         public void sendMessage(Q request) {
             if (request instanceof io.etcd.jetcd.api.WatchRequest watch && watch.hasCreateRequest()) {
-                asked(part, watch.getCreateRequest().getStartRevision());
+                onCreateRequest(part, watch.getCreateRequest().getStartRevision());
             }
             super.sendMessage(request);
         }
     }
 
-    private synchronized void asked(Part part, long from) {
+    private synchronized void onCreateRequest(WatchAttempt part, long from) {
         part.from = from;
         parts.add(part);
     }
 
-    private synchronized void answered(Part part, ByteString bytes) {
+    private synchronized void onResponse(WatchAttempt part, ByteString bytes) {
         try {
-            WatchResponse answer = WatchResponse.parseFrom(bytes);
-            part.answers.add(new History.TimedResponse(System.nanoTime(), answer));
-            if (answer.getEventsCount() > 0) {
-                part.last =
-                        answer.getEvents(answer.getEventsCount() - 1).getKv().getModRevision();
+            WatchResponse response = WatchResponse.parseFrom(bytes);
+            part.responses.add(new History.TimedResponse(System.nanoTime(), response));
+            if (response.getEventsCount() > 0) {
+                part.last = response.getEvents(response.getEventsCount() - 1)
+                        .getKv()
+                        .getModRevision();
             }
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
@@ -97,7 +98,7 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
     /** Each created watch, for the checker. */
     synchronized List<History.Watch> parts() {
         return parts.stream()
-                .map(part -> new History.Watch(KeyRange.ZERO, KeyRange.ZERO, part.from, part.answers))
+                .map(part -> new History.Watch(KeyRange.ZERO, KeyRange.ZERO, part.from, part.responses))
                 .toList();
     }
 
@@ -105,7 +106,7 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
     synchronized Set<Long> skipped() {
         Set<Long> skipped = new HashSet<>();
         long last = parts.isEmpty() ? 0 : parts.get(0).from - 1;
-        for (Part part : parts) {
+        for (WatchAttempt part : parts) {
             for (long revision = last + 1; revision < part.from; revision++) {
                 skipped.add(revision);
             }

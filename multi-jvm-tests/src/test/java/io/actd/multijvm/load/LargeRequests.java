@@ -188,7 +188,7 @@ public final class LargeRequests {
     public void fillValues() {
         for (int i = 0; i < VALUES; i++) {
             var put = put(key(i)).setValue(VALUE).build();
-            Await.answer("a large put", TIMEOUT, () -> client.call(KVGrpc.getPutMethod(), put));
+            Await.retry("a large put", TIMEOUT, () -> client.call(KVGrpc.getPutMethod(), put));
         }
     }
 
@@ -216,7 +216,7 @@ public final class LargeRequests {
 
     private void revokeManyKeys() {
         var grant = LeaseGrantRequest.newBuilder().setTTL(3600).build();
-        long lease = Await.answer("a lease", TIMEOUT, () -> client.call(LeaseGrpc.getLeaseGrantMethod(), grant))
+        long lease = Await.retry("a lease", TIMEOUT, () -> client.call(LeaseGrpc.getLeaseGrantMethod(), grant))
                 .getID();
         var suffix = "k".repeat(random.nextInt(100));
         send(200, n -> txn(

@@ -19,30 +19,30 @@ final class LeaseHolder {
     private static final int DIFFERENT_TTLS = 3;
     private static final int RENEWALS = 3;
     private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(600);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final long IDS_PER_CLIENT = 1_000_000;
 
     private final RecordingClient client;
-    private final LeaseRecorder book;
-    private final BooleanSupplier ended;
+    private final LeaseRecorder leaseRecorder;
+    private final BooleanSupplier stopped;
     private long next;
 
-    LeaseHolder(RecordingClient client, LeaseRecorder book, BooleanSupplier ended) {
+    LeaseHolder(RecordingClient client, LeaseRecorder leaseRecorder, BooleanSupplier stopped) {
         this.client = client;
-        this.book = book;
-        this.ended = ended;
+        this.leaseRecorder = leaseRecorder;
+        this.stopped = stopped;
         this.next = (client.number() + 1) * IDS_PER_CLIENT;
     }
 
     /** Holds one lease. Always returns true, because this method fails over by itself. */
-    boolean liveOnce() {
+    boolean holdOneLease() {
         long lease = next++;
         if (!grant(lease, TTL_SECONDS)) {
-            client.moveOn();
+            client.failOver();
             return true;
         }
         putKey(lease);
-        for (int i = 0; i < RENEWALS && !ended.getAsBoolean(); i++) {
+        for (int i = 0; i < RENEWALS && !stopped.getAsBoolean(); i++) {
             pause();
             renew(lease);
         }
@@ -50,14 +50,14 @@ final class LeaseHolder {
     }
 
     /** Grants this many leases of two to four seconds, each with a key, and renews none. */
-    void leave(int howMany) {
+    void grantWithoutRenewal(int count) {
         try (client) {
-            for (int i = 0; i < howMany && !ended.getAsBoolean(); i++) {
+            for (int i = 0; i < count && !stopped.getAsBoolean(); i++) {
                 long lease = next++;
                 if (grant(lease, SHORTEST_SECONDS + i % DIFFERENT_TTLS)) {
                     putKey(lease);
                 } else {
-                    client.moveOn();
+                    client.failOver();
                 }
             }
         }
@@ -70,12 +70,12 @@ final class LeaseHolder {
                 .setLease(lease)
                 .build();
         if (!client.call(KVGrpc.getPutMethod(), put).isKnown()) {
-            client.moveOn();
+            client.failOver();
         }
     }
 
     private boolean grant(long lease, int ttlSeconds) {
-        client.recording().granted(lease);
+        client.recorder().granted(lease);
         long sent = System.nanoTime();
         try {
             client.connection()
@@ -85,7 +85,7 @@ final class LeaseHolder {
                                     .setID(lease)
                                     .setTTL(ttlSeconds)
                                     .build());
-            book.note(LeaseObservations.granted(lease, ttlSeconds, sent, System.nanoTime()));
+            leaseRecorder.record(LeaseObservations.granted(lease, ttlSeconds, sent, System.nanoTime()));
             return true;
         } catch (StatusRuntimeException unknownAndNeverUsed) {
             return false;
@@ -93,28 +93,28 @@ final class LeaseHolder {
     }
 
     private void renew(long lease) {
-        LeaseObservations life = book.life(lease);
-        if (life.isRefused()) {
+        LeaseObservations observations = leaseRecorder.observationsOf(lease);
+        if (observations.isRejected()) {
             return;
         }
         long sent = System.nanoTime();
         try {
-            LeaseKeepAliveResponse answer = client.connection()
+            LeaseKeepAliveResponse response = client.connection()
                     .first(
                             LeaseGrpc.getLeaseKeepAliveMethod(),
                             LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             long now = System.nanoTime();
-            book.note(answer.getTTL() > 0 ? life.renewed(sent, now) : life.refused(now));
+            leaseRecorder.record(response.getTTL() > 0 ? observations.renewed(sent, now) : observations.rejected(now));
         } catch (StatusRuntimeException unknown) {
-            book.note(life.tried(System.nanoTime()));
-            client.moveOn();
+            leaseRecorder.record(observations.tried(System.nanoTime()));
+            client.failOver();
         }
     }
 
     private void pause() {
         long until = System.nanoTime() + BETWEEN_RENEWALS.toNanos();
-        while (System.nanoTime() < until && !ended.getAsBoolean()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        while (System.nanoTime() < until && !stopped.getAsBoolean()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
  *
  * @param renewals the grant and each successful keep-alive
  * @param lastTriedNanos when the last keep-alive attempt completed; there was no renewal later
- * @param refusedNanos when a keep-alive reported that the lease does not exist; {@link LeaseHistory#NEVER} if never
+ * @param rejectedNanos when a keep-alive reported that the lease does not exist; {@link LeaseHistory#NEVER} if never
  */
-record LeaseObservations(long lease, int ttlSeconds, List<Renewal> renewals, long lastTriedNanos, long refusedNanos) {
+record LeaseObservations(long lease, int ttlSeconds, List<Renewal> renewals, long lastTriedNanos, long rejectedNanos) {
 
     /** The history of a new lease. */
     static LeaseObservations granted(long lease, int ttlSeconds, long sentNanos, long answeredNanos) {
@@ -24,19 +24,19 @@ record LeaseObservations(long lease, int ttlSeconds, List<Renewal> renewals, lon
     LeaseObservations renewed(long sentNanos, long answeredNanos) {
         List<Renewal> more = new ArrayList<>(renewals);
         more.add(new Renewal(sentNanos, answeredNanos));
-        return new LeaseObservations(lease, ttlSeconds, List.copyOf(more), answeredNanos, refusedNanos);
+        return new LeaseObservations(lease, ttlSeconds, List.copyOf(more), answeredNanos, rejectedNanos);
     }
 
     LeaseObservations tried(long endNanos) {
-        return new LeaseObservations(lease, ttlSeconds, renewals, endNanos, refusedNanos);
+        return new LeaseObservations(lease, ttlSeconds, renewals, endNanos, rejectedNanos);
     }
 
-    LeaseObservations refused(long answeredNanos) {
+    LeaseObservations rejected(long answeredNanos) {
         return new LeaseObservations(lease, ttlSeconds, renewals, lastTriedNanos, answeredNanos);
     }
 
-    boolean isRefused() {
-        return refusedNanos != LeaseHistory.NEVER;
+    boolean isRejected() {
+        return rejectedNanos != LeaseHistory.NEVER;
     }
 
     long ttlNanos() {
@@ -44,8 +44,8 @@ record LeaseObservations(long lease, int ttlSeconds, List<Renewal> renewals, lon
     }
 
     /** The history in the form that the checkers use. */
-    LeaseHistory story(long deletedNanos) {
+    LeaseHistory toHistory(long deletedNanos) {
         String key = LeaseRecorder.key(lease).toStringUtf8();
-        return new LeaseHistory(lease, key, ttlNanos(), renewals, false, lastTriedNanos, refusedNanos, deletedNanos);
+        return new LeaseHistory(lease, key, ttlNanos(), renewals, false, lastTriedNanos, rejectedNanos, deletedNanos);
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LeaseRecorder {
     private static final String PREFIX = "lease/";
 
-    private final Map<Long, LeaseObservations> lives = new ConcurrentHashMap<>();
+    private final Map<Long, LeaseObservations> observationsByLease = new ConcurrentHashMap<>();
     private final Map<Long, Long> deletedNanos = new ConcurrentHashMap<>();
 
     /** The key that lives as long as the lease. */
@@ -23,32 +23,32 @@ final class LeaseRecorder {
         return ByteString.copyFromUtf8(PREFIX + lease);
     }
 
-    void note(LeaseObservations life) {
-        lives.put(life.lease(), life);
+    void record(LeaseObservations observationsOf) {
+        observationsByLease.put(observationsOf.lease(), observationsOf);
     }
 
     /** The newest record of a lease. */
-    LeaseObservations life(long lease) {
-        LeaseObservations life = lives.get(lease);
-        if (life == null) {
+    LeaseObservations observationsOf(long lease) {
+        LeaseObservations observationsOf = observationsByLease.get(lease);
+        if (observationsOf == null) {
             throw new IllegalArgumentException("never granted: " + lease);
         }
-        return life;
+        return observationsOf;
     }
 
     /** Every watch reports every event here. For each deletion the first report counts. */
-    void saw(Event event) {
+    void onEvent(Event event) {
         String key = event.getKv().getKey().toStringUtf8();
         if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX)) {
             long lease = Long.parseLong(key.substring(PREFIX.length()));
-            if (lives.containsKey(lease)) { // the lease is from this test
+            if (observationsByLease.containsKey(lease)) { // the lease is from this test
                 deletedNanos.merge(lease, System.nanoTime(), Math::min);
             }
         }
     }
 
     /** The number of leases whose key was deleted. */
-    int ended() {
+    int expiredCount() {
         return deletedNanos.size();
     }
 
@@ -56,8 +56,8 @@ final class LeaseRecorder {
      * Describes each lease that expired too early, was renewed after its expiry, or left a key behind (spec L-2, L-4,
      * L-5).
      */
-    List<String> wrong(History history) {
-        return LeaseChecker.check(history, stories(), 1).stream()
+    List<String> violations(History history) {
+        return LeaseChecker.check(history, histories(), 1).stream()
                 .map(Object::toString)
                 .toList();
     }
@@ -68,13 +68,14 @@ final class LeaseRecorder {
      * @param election the time that a new leader adds to the full TTL
      * @param grace the time that a leader may take to revoke an expired lease
      */
-    LeaseExpiryChecker.Result late(History history, Duration election, Duration grace, long nowNanos) {
-        return LeaseExpiryChecker.check(history, stories(), election, grace, nowNanos);
+    LeaseExpiryChecker.Result checkLateness(History history, Duration election, Duration grace, long nowNanos) {
+        return LeaseExpiryChecker.check(history, histories(), election, grace, nowNanos);
     }
 
-    private List<LeaseHistory> stories() {
-        return lives.values().stream()
-                .map(life -> life.story(deletedNanos.getOrDefault(life.lease(), LeaseHistory.NEVER)))
+    private List<LeaseHistory> histories() {
+        return observationsByLease.values().stream()
+                .map(observationsOf ->
+                        observationsOf.toHistory(deletedNanos.getOrDefault(observationsOf.lease(), LeaseHistory.NEVER)))
                 .toList();
     }
 }

@@ -33,12 +33,12 @@ public final class Load {
     private static final int LEASE_HOLDERS = 3;
     private static final int FLOOD_KEYS = 100;
     private static final int PROBES_A_SECOND = 40;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration BULK_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration BULK_TIMEOUT = Duration.ofMinutes(5);
 
     private final List<ServerEndpoint> servers;
     private final SplittableRandom random;
-    private final HistoryRecorder recording;
+    private final HistoryRecorder recorder;
     private final LeaseRecorder leases = new LeaseRecorder();
     private final WatchLoad watches;
     private final List<Thread> clients = new ArrayList<>();
@@ -46,30 +46,30 @@ public final class Load {
     private final CompactingClient compactor;
     private volatile @Nullable JetcdApplication jetcd;
     private Duration leaseDelay = Duration.ZERO;
-    private volatile boolean clientsEnd;
+    private volatile boolean clientsStopped;
     private long endNanos; // when the last watch stopped
 
-    private Load(List<? extends ServerEndpoint> servers, HistoryRecorder recording, long seed) {
+    private Load(List<? extends ServerEndpoint> servers, HistoryRecorder recorder, long seed) {
         this.servers = List.copyOf(servers);
-        this.recording = recording;
+        this.recorder = recorder;
         this.random = new SplittableRandom(seed);
-        this.watches = new WatchLoad(recording.logged(), leases::saw);
-        RecordingClient client = new RecordingClient(recording.nextClient(), this.servers, 0, recording);
+        this.watches = new WatchLoad(recorder.logged(), leases::onEvent);
+        RecordingClient client = new RecordingClient(recorder.nextClient(), this.servers, 0, recorder);
         this.compactor = new CompactingClient(client, random.split(), this::seen);
     }
 
     /** Starts the default clients for these members and records their calls. */
-    public static Load start(List<? extends ServerEndpoint> servers, HistoryRecorder recording, long seed) {
-        Load load = new Load(servers, recording, seed);
+    public static Load start(List<? extends ServerEndpoint> servers, HistoryRecorder recorder, long seed) {
+        Load load = new Load(servers, recorder, seed);
         load.watches.add(load.servers, WatchLoad.everything());
         for (ServerEndpoint server : load.servers) {
             load.watches.add(List.of(server), WatchLoad.everything().setPrevKv(true));
             load.reader(server);
         }
-        WatchCreateRequest.Builder noted = WatchLoad.everything().setProgressNotify(true);
-        load.watches.add(load.servers, noted.clone().addFilters(FilterType.NOPUT));
-        load.watches.add(load.servers.reversed(), noted.setPrevKv(true).addFilters(FilterType.NODELETE));
-        load.start("compactor", load.compactor.client(), () -> load.compactor.step(() -> load.clientsEnd));
+        WatchCreateRequest.Builder withProgress = WatchLoad.everything().setProgressNotify(true);
+        load.watches.add(load.servers, withProgress.clone().addFilters(FilterType.NOPUT));
+        load.watches.add(load.servers.reversed(), withProgress.setPrevKv(true).addFilters(FilterType.NODELETE));
+        load.start("compactor", load.compactor.client(), () -> load.compactor.step(() -> load.clientsStopped));
         for (int i = 0; i < WRITERS; i++) {
             load.writer(i);
         }
@@ -80,7 +80,7 @@ public final class Load {
     }
 
     private void writer(int first) {
-        RecordingClient client = new RecordingClient(recording.nextClient(), servers, first, recording);
+        RecordingClient client = new RecordingClient(recorder.nextClient(), servers, first, recorder);
         RandomRequests requests = new RandomRequests(client.number(), random.split());
         start("writer", client, () -> switch (requests.choose(16)) {
             case 0 ->
@@ -112,7 +112,7 @@ public final class Load {
     }
 
     private void reader(ServerEndpoint server) {
-        RecordingClient client = new RecordingClient(recording.nextClient(), List.of(server), 0, recording);
+        RecordingClient client = new RecordingClient(recorder.nextClient(), List.of(server), 0, recorder);
         RandomRequests requests = new RandomRequests(client.number(), random.split());
         start("reader", client, () -> switch (requests.choose(8)) {
             case 0 -> client.call(KVGrpc.getRangeMethod(), requests.all(false)).isKnown();
@@ -126,44 +126,44 @@ public final class Load {
     }
 
     private void leaseHolder(int first) {
-        RecordingClient client = new RecordingClient(recording.nextClient(), servers, first, recording);
-        LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsEnd);
-        start("lease holder", client, holder::liveOnce);
+        RecordingClient client = new RecordingClient(recorder.nextClient(), servers, first, recorder);
+        LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsStopped);
+        start("lease holder", client, holder::holdOneLease);
     }
 
     /** Adds an application that uses jetcd to write, read, watch all keys and hold leases. */
     public Load jetcd(List<URI> endpoints) {
-        JetcdApplication party;
+        JetcdApplication application;
         synchronized (compactor) { // no compaction until jetcd's watch exists
-            party = new JetcdApplication(endpoints, recording, () -> clientsEnd);
-            jetcd = party;
+            application = new JetcdApplication(endpoints, recorder, () -> clientsStopped);
+            jetcd = application;
         }
-        clients.addAll(party.start(random.split(), leases));
-        party.awaitWrites(1);
+        clients.addAll(application.start(random.split(), leases));
+        application.awaitWrites(1);
         return this;
     }
 
     /** Waits for this many further writes of jetcd. */
     public Load awaitJetcd(int writes) {
-        JetcdApplication party = jetcd;
-        if (party == null) {
+        JetcdApplication application = jetcd;
+        if (application == null) {
             throw new IllegalStateException("there is no jetcd");
         }
-        party.awaitWrites(writes);
+        application.awaitWrites(writes);
         return this;
     }
 
     /** Keeps this many random requests in flight at each member until the end. */
-    public Load crowd(int inFlight) {
+    public Load addConcurrentRequests(int inFlight) {
         for (ServerEndpoint server : servers) {
-            int client = recording.nextClient();
+            int client = recorder.nextClient();
             RandomRequests requests = new RandomRequests(client, random.split());
-            ConcurrentLoad flood =
-                    new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recording, client));
+            ConcurrentLoad load =
+                    new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recorder, client));
             clients.add(Thread.ofPlatform()
                     .daemon()
                     .name("crowd " + client)
-                    .start(() -> flood.run(server, () -> clientsEnd)));
+                    .start(() -> load.run(server, () -> clientsStopped)));
         }
         return this;
     }
@@ -173,19 +173,19 @@ public final class Load {
      * When a leader is lost, a client that waits would measure its own timeout.
      */
     public Load probe() {
-        int client = recording.nextClient();
-        ConcurrentLoad flood = new ConcurrentLoad(
-                0, ConcurrentLoad.puts("probe " + client, 1, 0), new LoadCounters(recording, client));
+        int client = recorder.nextClient();
+        ConcurrentLoad load =
+                new ConcurrentLoad(0, ConcurrentLoad.puts("probe " + client, 1, 0), new LoadCounters(recorder, client));
         clients.add(Thread.ofPlatform()
                 .daemon()
                 .name("probe " + client)
-                .start(() -> flood.pour(servers, servers.size() * PROBES_A_SECOND, () -> clientsEnd)));
+                .start(() -> load.sendAtRate(servers, servers.size() * PROBES_A_SECOND, () -> clientsStopped)));
         return this;
     }
 
     /** Adds watches of single keys, spread over the members. */
-    public Load watchStorm(int howMany) {
-        for (int i = 0; i < howMany; i++) {
+    public Load watchStorm(int count) {
+        for (int i = 0; i < count; i++) {
             watches.add(
                     List.of(servers.get(i % servers.size())),
                     WatchCreateRequest.newBuilder().setKey(RandomRequests.key(i)));
@@ -196,15 +196,18 @@ public final class Load {
     /** Begins to grant this many leases at each member. No client renews them. */
     public Load leaseStorm(int atEach) {
         for (int i = 0; i < servers.size(); i++) {
-            RecordingClient client = new RecordingClient(recording.nextClient(), servers, i, recording);
-            LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsEnd);
-            clients.add(Thread.ofPlatform().daemon().name("lease storm " + i).start(() -> holder.leave(atEach)));
+            RecordingClient client = new RecordingClient(recorder.nextClient(), servers, i, recorder);
+            LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsStopped);
+            clients.add(Thread.ofPlatform()
+                    .daemon()
+                    .name("lease storm " + i)
+                    .start(() -> holder.grantWithoutRenewal(atEach)));
         }
         return this;
     }
 
     /** Allows leases to expire later by this delay. */
-    public Load leasesMayEndLaterBy(Duration delay) {
+    public Load allowLeaseExpiryDelay(Duration delay) {
         leaseDelay = delay;
         return this;
     }
@@ -214,52 +217,50 @@ public final class Load {
     }
 
     /** Waits until this many leases have expired since the start. */
-    public Load awaitLeasesEnded(int howMany) {
-        Await.until(howMany + " leases expire", PATIENCE, () -> leases.ended() >= howMany);
+    public Load awaitLeasesExpired(int count) {
+        Await.until(count + " leases expire", TIMEOUT, () -> leases.expiredCount() >= count);
         return this;
     }
 
     /** Puts values as fast as possible with this many requests in flight; returns when all have completed. */
-    public LoadResult flood(int inFlight, int howMany, int valueBytes) {
-        int client = recording.nextClient();
-        LoadCounters tally = new LoadCounters(recording, client);
+    public LoadResult sendBurst(int inFlight, int count, int valueBytes) {
+        int client = recorder.nextClient();
+        LoadCounters counters = new LoadCounters(recorder, client);
         long begin = System.nanoTime();
         new ConcurrentLoad(
                         inFlight / servers.size() + 1,
                         ConcurrentLoad.puts("flood " + client, FLOOD_KEYS, valueBytes),
-                        tally)
-                .run(servers, howMany);
-        return tally.pace(howMany, System.nanoTime() - begin);
+                        counters)
+                .run(servers, count);
+        return counters.toResult(count, System.nanoTime() - begin);
     }
 
     /** Puts values at this rate without waiting for responses; returns when all have completed. */
-    public LoadResult pour(double perSecond, Duration time, int valueBytes) {
-        int client = recording.nextClient();
-        LoadCounters tally = new LoadCounters(recording, client);
+    public LoadResult sendAtRate(double perSecond, Duration time, int valueBytes) {
+        int client = recorder.nextClient();
+        LoadCounters counters = new LoadCounters(recorder, client);
         long begin = System.nanoTime();
-        int sent = new ConcurrentLoad(0, ConcurrentLoad.puts("flood " + client, FLOOD_KEYS, valueBytes), tally)
-                .pour(servers, (int) perSecond, () -> System.nanoTime() - begin > time.toNanos());
-        return tally.pace(sent, System.nanoTime() - begin);
+        int sent = new ConcurrentLoad(0, ConcurrentLoad.puts("flood " + client, FLOOD_KEYS, valueBytes), counters)
+                .sendAtRate(servers, (int) perSecond, () -> System.nanoTime() - begin > time.toNanos());
+        return counters.toResult(sent, System.nanoTime() - begin);
     }
 
     /** Begins to send random requests to each member as fast as possible, with this many in flight. */
     public Load bulk(int inFlight, int atEach) {
         for (ServerEndpoint server : servers) {
-            int client = recording.nextClient();
+            int client = recorder.nextClient();
             RandomRequests requests = new RandomRequests(client, random.split());
-            ConcurrentLoad flood =
-                    new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recording, client));
-            bulk.add(Thread.ofPlatform()
-                    .daemon()
-                    .name("bulk " + client)
-                    .start(() -> flood.run(List.of(server), atEach)));
+            ConcurrentLoad load =
+                    new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recorder, client));
+            bulk.add(
+                    Thread.ofPlatform().daemon().name("bulk " + client).start(() -> load.run(List.of(server), atEach)));
         }
         return this;
     }
 
     /** Waits for the end of {@link #bulk}. */
     public Load awaitBulk() {
-        bulk.forEach(thread -> join(thread, BULK_PATIENCE));
+        bulk.forEach(thread -> join(thread, BULK_TIMEOUT));
         return this;
     }
 
@@ -267,60 +268,60 @@ public final class Load {
         clients.add(Thread.ofPlatform()
                 .daemon()
                 .name(what + " " + client.number())
-                .start(() -> client.repeat(step, () -> clientsEnd)));
+                .start(() -> client.repeat(step, () -> clientsStopped)));
     }
 
     /** Waits until this many writes that begin from now on are acknowledged. */
-    public Load awaitWrites(int howMany) {
-        recording.mark();
-        Await.until(howMany + " acknowledged writes", PATIENCE, () -> recording.writesSinceMark() >= howMany);
+    public Load awaitWrites(int count) {
+        recorder.mark();
+        Await.until(count + " acknowledged writes", TIMEOUT, () -> recorder.writesSinceMark() >= count);
         return this;
     }
 
     /** Lets the clients run for this time, and checks that a write is acknowledged. */
-    public Load goOn(Duration time) {
+    public Load runFor(Duration time) {
         long until = System.nanoTime() + time.toNanos();
         awaitWrites(1);
-        Await.until("time passes", PATIENCE.plus(time), () -> System.nanoTime() >= until);
+        Await.until("time passes", TIMEOUT.plus(time), () -> System.nanoTime() >= until);
         return this;
     }
 
     /** Lets the clients run for this time; prints and returns the number of acknowledged writes a second. */
     public double writesPerSecond(String when, Duration time) {
         long begin = System.nanoTime();
-        goOn(time);
-        double each = recording.writesSinceMark() * 1e9 / (System.nanoTime() - begin);
-        System.out.printf("%s: %.0f writes/s, p99 %.0f ms%n", when, each, recording.p99SinceMark());
+        runFor(time);
+        double each = recorder.writesSinceMark() * 1e9 / (System.nanoTime() - begin);
+        System.out.printf("%s: %.0f writes/s, p99 %.0f ms%n", when, each, recorder.p99SinceMark());
         return each;
     }
 
     /** The longest time since then in which no write was acknowledged. */
-    public Duration silenceSince(long nanos) {
-        return Duration.ofNanos(recording.longestSilenceNanos(nanos, System.nanoTime()));
+    public Duration longestWriteGapSince(long nanos) {
+        return Duration.ofNanos(recorder.longestWriteGapNanos(nanos, System.nanoTime()));
     }
 
     /** The time from that moment to the first write acknowledged by a new leader. */
-    public Duration untilAnotherLed(long nanos) {
-        return Duration.ofNanos(new LeaderTerms(recording.ofThisStory()).firstSeenAfter(nanos) - nanos);
+    public Duration timeUntilNewLeader(long nanos) {
+        return Duration.ofNanos(new LeaderTerms(recorder.ofThisTest()).firstSeenAfter(nanos) - nanos);
     }
 
     /** Waits this long, and returns whether no write that began in this time was acknowledged. */
-    public boolean standsStill(Duration time) {
-        recording.mark();
+    public boolean writesStallFor(Duration time) {
+        recorder.mark();
         long until = System.nanoTime() + time.toNanos();
-        Await.until("time passes", PATIENCE.plus(time), () -> System.nanoTime() >= until);
-        return recording.writesSinceMark() == 0;
+        Await.until("time passes", TIMEOUT.plus(time), () -> System.nanoTime() >= until);
+        return recorder.writesSinceMark() == 0;
     }
 
     /** The recorded calls of all clients. */
-    public HistoryRecorder recording() {
-        return recording;
+    public HistoryRecorder recorder() {
+        return recorder;
     }
 
     /** The revision up to which the recorded log and jetcd's watch have all events. */
     private long seen() {
-        JetcdApplication party = jetcd;
-        return party == null ? watches.seen() : Math.min(watches.seen(), party.lastRevision());
+        JetcdApplication application = jetcd;
+        return application == null ? watches.seen() : Math.min(watches.seen(), application.lastRevision());
     }
 
     /** The time when the last watch stopped. */
@@ -335,50 +336,50 @@ public final class Load {
     /** Stops all clients, makes a last put at each member, and waits until every watch has delivered it. */
     public History finish() {
         awaitBulk();
-        JetcdApplication party = jetcd;
-        if (party != null) {
-            party.awaitWrites(1); // jetcd must be able to write again after all faults
+        JetcdApplication application = jetcd;
+        if (application != null) {
+            application.awaitWrites(1); // jetcd must be able to write again after all faults
         }
-        clientsEnd = true;
+        clientsStopped = true;
         clients.forEach(Load::join);
         compactor.finish();
         long last = putAtEveryMember();
-        watches.awaitAll(last, PATIENCE);
-        if (party != null) {
-            party.finish(last);
+        watches.awaitAll(last, TIMEOUT);
+        if (application != null) {
+            application.finish(last);
         }
-        watches.end(party == null ? last : Math.max(last, party.lastRevision()), PATIENCE);
+        watches.stop(application == null ? last : Math.max(last, application.lastRevision()), TIMEOUT);
         endNanos = System.nanoTime();
         List<History.Watch> parts = new ArrayList<>(watches.parts());
-        if (party != null) {
-            parts.addAll(party.watched());
+        if (application != null) {
+            parts.addAll(application.watched());
         }
-        return new History(recording.operations(), recording.log(watches.events()), parts, recording.mayExpire());
+        return new History(recorder.operations(), recorder.log(watches.events()), parts, recorder.mayExpire());
     }
 
     /** Describes wrong events that jetcd delivered. */
     List<String> problemsOfJetcd(List<Event> log) {
-        JetcdApplication party = jetcd;
-        return party == null ? List.of() : party.problems(log);
+        JetcdApplication application = jetcd;
+        return application == null ? List.of() : application.problems(log);
     }
 
     private long putAtEveryMember() {
         for (ServerEndpoint server : servers) {
-            try (RecordingClient client = new RecordingClient(recording.nextClient(), List.of(server), 0, recording)) {
-                Await.until("a put goes through at " + server.identity(), PATIENCE, () -> {
+            try (RecordingClient client = new RecordingClient(recorder.nextClient(), List.of(server), 0, recorder)) {
+                Await.until("a put goes through at " + server.identity(), TIMEOUT, () -> {
                     boolean done =
-                            client.call(KVGrpc.getPutMethod(), lastWords(client.number())) == CallOutcome.ANSWERED;
+                            client.call(KVGrpc.getPutMethod(), finalPut(client.number())) == CallOutcome.SUCCEEDED;
                     if (!done) {
-                        client.moveOn();
+                        client.failOver();
                     }
                     return done;
                 });
             }
         }
-        return recording.lastRevision();
+        return recorder.lastRevision();
     }
 
-    private PutRequest lastWords(int client) {
+    private PutRequest finalPut(int client) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("last"))
                 .setValue(ByteString.copyFromUtf8("words of " + client + ", " + random.nextLong()))
@@ -387,17 +388,17 @@ public final class Load {
 
     /** Stops all clients without waiting for them. */
     public void abandon() {
-        clientsEnd = true;
+        clientsStopped = true;
         watches.abandon();
     }
 
     private static void join(Thread thread) {
-        join(thread, PATIENCE);
+        join(thread, TIMEOUT);
     }
 
-    static void join(Thread thread, Duration patience) {
+    static void join(Thread thread, Duration timeout) {
         try {
-            if (!thread.join(patience)) {
+            if (!thread.join(timeout)) {
                 throw new AssertionError(thread + " does not terminate");
             }
         } catch (InterruptedException e) {

@@ -6,31 +6,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Records and counts the results of a {@link ConcurrentLoad}. */
 final class LoadCounters implements ConcurrentLoad.Listener {
-    private final HistoryRecorder recording;
+    private final HistoryRecorder recorder;
     private final int client;
-    private final AtomicInteger answered = new AtomicInteger();
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger succeeded = new AtomicInteger();
+    private final AtomicInteger rejected = new AtomicInteger();
 
-    LoadCounters(HistoryRecorder recording, int client) {
-        this.recording = recording;
+    LoadCounters(HistoryRecorder recorder, int client) {
+        this.recorder = recorder;
         this.client = client;
     }
 
     @Override
-    public void answered(String server, Message request, long begin, Message response) {
-        recording.answered(client, server, request, begin, response);
-        answered.incrementAndGet();
+    public void onResponse(String server, Message request, long begin, Message response) {
+        recorder.onResponse(client, server, request, begin, response);
+        succeeded.incrementAndGet();
     }
 
     @Override
-    public void failed(String server, Message request, long begin, Status status) {
-        if (recording.failed(client, server, request, begin, status) == CallOutcome.REFUSED) {
-            refused.incrementAndGet();
+    public void onFailure(String server, Message request, long begin, Status status) {
+        if (recorder.onFailure(client, server, request, begin, status) == CallOutcome.REJECTED) {
+            rejected.incrementAndGet();
         }
     }
 
     /** The results of this many requests in this time. */
-    LoadResult pace(int sent, long nanos) {
-        return new LoadResult(answered.get(), refused.get(), sent, nanos);
+    LoadResult toResult(int sent, long nanos) {
+        return new LoadResult(succeeded.get(), rejected.get(), sent, nanos);
     }
 }

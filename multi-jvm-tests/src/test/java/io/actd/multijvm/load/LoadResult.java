@@ -5,29 +5,29 @@ import java.util.Locale;
 /**
  * The results of many requests.
  *
- * @param answered number of requests that succeeded
- * @param refused number of requests that the server did not execute; the outcome of the rest is unknown
+ * @param onResponse number of requests that succeeded
+ * @param rejected number of requests that the server did not execute; the outcome of the rest is unknown
  * @param nanos time from the first request to the end of the last
  */
-public record LoadResult(int answered, int refused, int sent, long nanos) {
+public record LoadResult(int onResponse, int rejected, int sent, long nanos) {
     /** The ratio of this throughput to another. */
-    public double of(LoadResult other) {
+    public double ratioTo(LoadResult other) {
         return perSecond() / other.perSecond();
     }
 
     /** The result with the higher throughput. */
     public LoadResult faster(LoadResult other) {
-        return other.of(this) > 1 ? other : this;
+        return other.ratioTo(this) > 1 ? other : this;
     }
 
     /** Successful requests per second. */
     public double perSecond() {
-        return answered * 1e9 / nanos;
+        return onResponse * 1e9 / nanos;
     }
 
     @Override
     public String toString() {
         return String.format(
-                Locale.ROOT, "%d of %d succeeded, %d rejected, %.0f/s", answered, sent, refused, perSecond());
+                Locale.ROOT, "%d of %d succeeded, %d rejected, %.0f/s", onResponse, sent, rejected, perSecond());
     }
 }

@@ -44,8 +44,8 @@ public final class ManyWatchers implements AutoCloseable {
     private static final int HOT = 5;
 
     private static final int IN_FLIGHT = 500;
-    private static final int MOST_ATTEMPTS = 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final int MAX_ATTEMPTS = 20;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final ByteString HOT_KEY = EtcdClient.bytes("crowd/hot");
 
     private final List<? extends ServerEndpoint> servers;
@@ -74,7 +74,7 @@ public final class ManyWatchers implements AutoCloseable {
         for (int i = 0; i < stopping; i++) {
             stoppers.add(new Stream(connection(i), List.of(HOT_KEY), true));
         }
-        Await.until(watchers + " watches", PATIENCE, () -> created.get() == watchers || !problems.isEmpty());
+        Await.until(watchers + " watches", TIMEOUT, () -> created.get() == watchers || !problems.isEmpty());
     }
 
     private static ByteString key(int number) {
@@ -92,10 +92,10 @@ public final class ManyWatchers implements AutoCloseable {
     public void putFor(Duration time) {
         Semaphore window = new Semaphore(IN_FLIGHT);
         long period = 1_000_000_000L / PUTS_A_SECOND;
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         for (int i = 0; i * period < time.toNanos(); i++) {
-            while (System.nanoTime() < begun + i * period) {
-                LockSupport.parkNanos(begun + i * period - System.nanoTime());
+            while (System.nanoTime() < startNanos + i * period) {
+                LockSupport.parkNanos(startNanos + i * period - System.nanoTime());
             }
             window.acquireUninterruptibly();
             put(i % HOT == 0 ? HOT_KEY : key(i), window, 1);
@@ -110,16 +110,16 @@ public final class ManyWatchers implements AutoCloseable {
                 .setValue(EtcdClient.bytes(String.format(Locale.ROOT, "%0200d", System.nanoTime())))
                 .build();
         Futures.addCallback(
-                writer.sendPatiently(KVGrpc.getPutMethod(), request),
+                writer.sendWhenReady(KVGrpc.getPutMethod(), request),
                 new FutureCallback<PutResponse>() {
                     @Override
-                    public void onSuccess(PutResponse answer) {
+                    public void onSuccess(PutResponse response) {
                         window.release();
                     }
 
                     @Override
                     public void onFailure(Throwable failure) {
-                        if (attempt < MOST_ATTEMPTS) {
+                        if (attempt < MAX_ATTEMPTS) {
                             put(key, window, attempt + 1);
                             return;
                         }
@@ -136,18 +136,18 @@ public final class ManyWatchers implements AutoCloseable {
     }
 
     /** Makes the stopped watchers read again; returns when every watcher has seen all events. */
-    public void readOn() {
-        Map<ByteString, Long> newest = Await.answer("all keys", PATIENCE, () -> writer.all(0)).getKvsList().stream()
+    public void resumeReading() {
+        Map<ByteString, Long> newest = Await.retry("all keys", TIMEOUT, () -> writer.all(0)).getKvsList().stream()
                 .collect(Collectors.toMap(KeyValue::getKey, KeyValue::getVersion));
         if (stoppers.stream().anyMatch(stream -> stream.hasSeen(newest))) {
             problems.add("a stopped watcher kept reading");
         }
         stopped = false;
-        stoppers.forEach(Stream::readOn);
+        stoppers.forEach(Stream::resumeReading);
         List<Stream> all = new ArrayList<>(readers);
         all.addAll(stoppers);
         for (Stream stream : all) {
-            Await.until("all events on a stream", PATIENCE, () -> !problems.isEmpty() || stream.hasSeen(newest));
+            Await.until("all events on a stream", TIMEOUT, () -> !problems.isEmpty() || stream.hasSeen(newest));
         }
     }
 
@@ -197,14 +197,14 @@ public final class ManyWatchers implements AutoCloseable {
         }
 
         @Override
-        public synchronized void onMessage(WatchResponse answer) {
-            if (answer.getCreated()) {
+        public synchronized void onMessage(WatchResponse response) {
+            if (response.getCreated()) {
                 created.incrementAndGet();
             }
-            if (answer.getCanceled()) {
-                problems.add("canceled: " + answer.getCancelReason());
+            if (response.getCanceled()) {
+                problems.add("canceled: " + response.getCancelReason());
             }
-            answer.getEventsList().forEach(event -> see((int) answer.getWatchId() - 1, event));
+            response.getEventsList().forEach(event -> see((int) response.getWatchId() - 1, event));
             waits = stops && stopped;
             if (!waits) {
                 call.request(1);
@@ -231,7 +231,7 @@ public final class ManyWatchers implements AutoCloseable {
             }
         }
 
-        synchronized void readOn() {
+        synchronized void resumeReading() {
             if (waits) {
                 waits = false;
                 call.request(1);

@@ -2,7 +2,6 @@ package io.actd.multijvm.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.testkit.check.KeyRange;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -11,6 +10,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.testkit.check.KeyRange;
 import java.util.SplittableRandom;
 
 /** Random requests of one client. All clients use the same few keys, and no two puts have the same value. */
@@ -32,9 +32,9 @@ final class RandomRequests {
         this.random = random;
     }
 
-    /** A random number from 0 up to but not including {@code bound}. */
-    int choose(int bound) {
-        return random.nextInt(bound);
+    /** A random number from 0 up to but not including {@code limit}. */
+    int choose(int limit) {
+        return random.nextInt(limit);
     }
 
     PutRequest put() {

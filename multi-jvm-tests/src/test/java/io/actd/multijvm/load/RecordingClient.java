@@ -20,32 +20,32 @@ final class RecordingClient implements AutoCloseable {
 
     private final int number;
     private final List<ServerEndpoint> servers;
-    private final HistoryRecorder recording;
+    private final HistoryRecorder recorder;
     private int at;
     private @Nullable EtcdClient connection;
     private String identity = "";
 
-    RecordingClient(int number, List<ServerEndpoint> servers, int first, HistoryRecorder recording) {
+    RecordingClient(int number, List<ServerEndpoint> servers, int first, HistoryRecorder recorder) {
         this.number = number;
         this.servers = servers;
         this.at = first % servers.size();
-        this.recording = recording;
+        this.recorder = recorder;
     }
 
     int number() {
         return number;
     }
 
-    HistoryRecorder recording() {
-        return recording;
+    HistoryRecorder recorder() {
+        return recorder;
     }
 
     /** Repeats the step until stopped. The step returns whether the connection is still usable. */
-    void repeat(BooleanSupplier step, BooleanSupplier ended) {
+    void repeat(BooleanSupplier step, BooleanSupplier stopped) {
         try (this) {
-            while (!ended.getAsBoolean()) {
+            while (!stopped.getAsBoolean()) {
                 if (!step.getAsBoolean()) {
-                    moveOn();
+                    failOver();
                 }
             }
         }
@@ -53,7 +53,7 @@ final class RecordingClient implements AutoCloseable {
 
     /** Makes the call and records it. */
     <Q extends Message, R extends Message> CallOutcome call(MethodDescriptor<Q, R> method, Q request) {
-        return recording.call(number, identity(), connection(), method, request);
+        return recorder.call(number, identity(), connection(), method, request);
     }
 
     /** The current connection, for calls that are not recorded. */
@@ -74,7 +74,7 @@ final class RecordingClient implements AutoCloseable {
     }
 
     /** Fails over to the next server after a short pause. */
-    void moveOn() {
+    void failOver() {
         close();
         at = (at + 1) % servers.size();
         LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 final class ResumingWatch {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final List<? extends ServerEndpoint> servers;
     private final WatchCreateRequest wanted;
@@ -49,14 +49,14 @@ final class ResumingWatch {
     }
 
     /** Watches until stopped. */
-    void run(BooleanSupplier ended) {
-        for (int i = 0; !ended.getAsBoolean(); i++) {
+    void run(BooleanSupplier stopped) {
+        for (int i = 0; !stopped.getAsBoolean(); i++) {
             try (EtcdClient connection = servers.get(i % servers.size()).connect()) {
                 Attempt attempt = new Attempt(lastRevision + 1);
                 synchronized (attempts) {
                     attempts.add(attempt);
                 }
-                attempt.run(connection, ended);
+                attempt.run(connection, stopped);
             }
             LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
         }
@@ -68,7 +68,7 @@ final class ResumingWatch {
     }
 
     /** Waits until it has seen every event of this log that matches its request. */
-    void awaitAllOf(List<Event> log, Duration patience) {
+    void awaitAllOf(List<Event> log, Duration timeout) {
         long last = log.stream()
                 .filter(event -> KeyRange.contains(
                         wanted.getKey(), wanted.getRangeEnd(), event.getKv().getKey()))
@@ -79,7 +79,7 @@ final class ResumingWatch {
         Await.until(
                 "revision " + last + " on a watch of " + wanted.getKey().toStringUtf8() + " at "
                         + servers.stream().map(ServerEndpoint::identity).toList(),
-                patience,
+                timeout,
                 () -> lastRevision >= last);
     }
 
@@ -105,7 +105,7 @@ final class ResumingWatch {
     List<Event> events() {
         return parts().stream()
                 .flatMap(part -> part.responses().stream())
-                .flatMap(answer -> answer.getEventsList().stream())
+                .flatMap(response -> response.getEventsList().stream())
                 .toList();
     }
 
@@ -113,14 +113,14 @@ final class ResumingWatch {
     private final class Attempt extends ClientCall.Listener<WatchResponse> {
         private final long from;
         private final CountDownLatch over = new CountDownLatch(1);
-        private final List<History.TimedResponse> answers = new ArrayList<>(); // guarded by itself
-        private volatile boolean left; // later responses are ignored
+        private final List<History.TimedResponse> responses = new ArrayList<>(); // guarded by itself
+        private volatile boolean detached; // later responses are ignored
 
         Attempt(long from) {
             this.from = from;
         }
 
-        void run(EtcdClient connection, BooleanSupplier ended) {
+        void run(EtcdClient connection, BooleanSupplier stopped) {
             ClientCall<WatchRequest, WatchResponse> call =
                     connection.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
             call.start(this, new Metadata());
@@ -128,37 +128,37 @@ final class ResumingWatch {
             call.sendMessage(WatchRequest.newBuilder()
                     .setCreateRequest(wanted.toBuilder().setStartRevision(from))
                     .build());
-            while (over.getCount() > 0 && !ended.getAsBoolean()) {
-                LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            while (over.getCount() > 0 && !stopped.getAsBoolean()) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
-            leave();
+            detach();
             call.cancel("watched enough", null);
         }
 
-        private void leave() {
-            synchronized (answers) {
-                left = true;
+        private void detach() {
+            synchronized (responses) {
+                detached = true;
             }
         }
 
         @Override
-        public void onMessage(WatchResponse answer) {
-            synchronized (answers) {
-                if (left) {
+        public void onMessage(WatchResponse response) {
+            synchronized (responses) {
+                if (detached) {
                     return;
                 }
-                answers.add(new History.TimedResponse(System.nanoTime(), answer));
-                answer.getEventsList().forEach(onEvent);
-                if (answer.getEventsCount() > 0) {
-                    lastRevision = answer.getEvents(answer.getEventsCount() - 1)
+                responses.add(new History.TimedResponse(System.nanoTime(), response));
+                response.getEventsList().forEach(onEvent);
+                if (response.getEventsCount() > 0) {
+                    lastRevision = response.getEvents(response.getEventsCount() - 1)
                             .getKv()
                             .getModRevision();
-                } else if (answer.getCompactRevision() > 0) {
-                    lastRevision = Math.max(lastRevision, answer.getCompactRevision() - 1);
-                } else if (!answer.getCreated() && !answer.getCanceled()) { // a progress notification
-                    lastRevision = Math.max(lastRevision, answer.getHeader().getRevision());
+                } else if (response.getCompactRevision() > 0) {
+                    lastRevision = Math.max(lastRevision, response.getCompactRevision() - 1);
+                } else if (!response.getCreated() && !response.getCanceled()) { // a progress notification
+                    lastRevision = Math.max(lastRevision, response.getHeader().getRevision());
                 }
-                if (answer.getCanceled()) {
+                if (response.getCanceled()) {
                     over.countDown();
                 }
             }
@@ -170,9 +170,9 @@ final class ResumingWatch {
         }
 
         History.Watch part() {
-            synchronized (answers) {
+            synchronized (responses) {
                 return new History.Watch(
-                        wanted.getKey(), wanted.getRangeEnd(), from, puts(), deletes(), wanted.getPrevKv(), answers);
+                        wanted.getKey(), wanted.getRangeEnd(), from, puts(), deletes(), wanted.getPrevKv(), responses);
             }
         }
     }

@@ -16,16 +16,16 @@ import java.util.function.Consumer;
  * compacted.
  */
 final class WatchLoad {
-    private final long behind;
+    private final long afterRevision;
     private final Consumer<Event> onEvent;
     private final List<ResumingWatch> watches = new CopyOnWriteArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean logEnds;
-    private volatile boolean othersEnd;
+    private volatile boolean logStopped;
+    private volatile boolean othersStopped;
 
     /** The watches begin after this revision. The consumer gets each event from each watch. */
-    WatchLoad(long behind, Consumer<Event> onEvent) {
-        this.behind = behind;
+    WatchLoad(long afterRevision, Consumer<Event> onEvent) {
+        this.afterRevision = afterRevision;
         this.onEvent = onEvent;
     }
 
@@ -37,9 +37,9 @@ final class WatchLoad {
     void add(List<ServerEndpoint> at, WatchCreateRequest.Builder wanted) {
         boolean isLog = watches.isEmpty();
         ResumingWatch watch =
-                new ResumingWatch(at, wanted.setStartRevision(behind + 1).build(), onEvent);
+                new ResumingWatch(at, wanted.setStartRevision(afterRevision + 1).build(), onEvent);
         watches.add(watch);
-        threads.add(Thread.ofVirtual().start(() -> watch.run(() -> isLog ? logEnds : othersEnd)));
+        threads.add(Thread.ofVirtual().start(() -> watch.run(() -> isLog ? logStopped : othersStopped)));
     }
 
     private ResumingWatch log() {
@@ -57,29 +57,29 @@ final class WatchLoad {
     }
 
     /** Waits until each watch has seen all its events up to this revision. */
-    void awaitAll(long revision, Duration patience) {
-        awaitLog(revision, patience);
+    void awaitAll(long revision, Duration timeout) {
+        awaitLog(revision, timeout);
         List<Event> log = events();
-        watches.forEach(watch -> watch.awaitAllOf(log, patience));
+        watches.forEach(watch -> watch.awaitAllOf(log, timeout));
     }
 
-    private void awaitLog(long revision, Duration patience) {
-        Await.until("revision " + revision + " in the log", patience, () -> seen() >= revision);
+    private void awaitLog(long revision, Duration timeout) {
+        Await.until("revision " + revision + " in the log", timeout, () -> seen() >= revision);
     }
 
     /** Stops all watches, the log last: it must reach the given revision and that of every other watch. */
-    void end(long least, Duration patience) {
-        othersEnd = true;
-        threads.subList(1, threads.size()).forEach(thread -> Load.join(thread, patience));
-        awaitLog(watches.stream().mapToLong(ResumingWatch::lastRevision).reduce(least, Math::max), patience);
-        logEnds = true;
-        Load.join(threads.get(0), patience);
+    void stop(long minRevision, Duration timeout) {
+        othersStopped = true;
+        threads.subList(1, threads.size()).forEach(thread -> Load.join(thread, timeout));
+        awaitLog(watches.stream().mapToLong(ResumingWatch::lastRevision).reduce(minRevision, Math::max), timeout);
+        logStopped = true;
+        Load.join(threads.get(0), timeout);
     }
 
     /** Stops all watches without waiting for them. */
     void abandon() {
-        othersEnd = true;
-        logEnds = true;
+        othersStopped = true;
+        logStopped = true;
     }
 
     List<History.Watch> parts() {

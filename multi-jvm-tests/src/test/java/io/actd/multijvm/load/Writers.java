@@ -19,19 +19,19 @@ import java.util.concurrent.atomic.AtomicLong;
  * key twice, so the key of each acknowledged write must exist with version 1.
  */
 public final class Writers implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final List<? extends ServerEndpoint> servers;
     private final List<Thread> threads = new ArrayList<>();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicLong longestNanos = new AtomicLong();
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     /** Starts this many writers. */
-    public Writers(int howMany, List<? extends ServerEndpoint> servers) {
+    public Writers(int count, List<? extends ServerEndpoint> servers) {
         this.servers = List.copyOf(servers);
-        for (int i = 0; i < howMany; i++) {
+        for (int i = 0; i < count; i++) {
             int number = i;
             threads.add(Thread.ofVirtual().start(() -> write(number)));
         }
@@ -41,7 +41,7 @@ public final class Writers implements AutoCloseable {
         EtcdClient connection = servers.get(number % servers.size()).connect();
         int moves = number;
         long last = System.nanoTime();
-        for (int i = 0; !ended; i++) {
+        for (int i = 0; !stopped; i++) {
             String key = "writer " + number + "/" + i;
             try {
                 connection.put(key, "once");
@@ -61,7 +61,7 @@ public final class Writers implements AutoCloseable {
     /** Waits for this many further writes. */
     public void awaitMore(int writes) {
         int enough = acknowledged.size() + writes;
-        Await.until("writers make progress", PATIENCE, () -> acknowledged.size() >= enough);
+        Await.until("writers make progress", TIMEOUT, () -> acknowledged.size() >= enough);
     }
 
     /** The longest time that any writer waited for a successful write since the previous call. */
@@ -83,10 +83,10 @@ public final class Writers implements AutoCloseable {
                     .setKey(EtcdClient.bytes("writer " + i + "/"))
                     .setRangeEnd(EtcdClient.bytes("writer " + i + "0"))
                     .build();
-            for (KeyValue pair : client.call(KVGrpc.getRangeMethod(), ofOne).getKvsList()) {
-                acknowledged.remove(pair.getKey().toStringUtf8());
-                if (pair.getVersion() != 1) {
-                    wrong.add(pair.getKey().toStringUtf8() + " written " + pair.getVersion() + " times");
+            for (KeyValue keyValue : client.call(KVGrpc.getRangeMethod(), ofOne).getKvsList()) {
+                acknowledged.remove(keyValue.getKey().toStringUtf8());
+                if (keyValue.getVersion() != 1) {
+                    wrong.add(keyValue.getKey().toStringUtf8() + " written " + keyValue.getVersion() + " times");
                 }
             }
         }
@@ -98,7 +98,7 @@ public final class Writers implements AutoCloseable {
 
     @Override
     public void close() {
-        ended = true;
+        stopped = true;
         try {
             for (Thread thread : threads) {
                 thread.join();

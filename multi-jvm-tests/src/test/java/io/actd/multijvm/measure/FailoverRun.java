@@ -28,13 +28,13 @@ public final class FailoverRun implements Runnable {
     private static final Duration KILL_PERIOD = Duration.ofMillis(10);
     private static final Duration TRANSFER_PERIOD = Duration.ofMillis(3);
     private static final Duration AFTER_TRANSFER = Duration.ofMillis(500);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int STEADY = 50;
     private static final int WARM = 1_000;
     /** The target p99. After a longer downtime the last log lines of all members are printed. */
-    private static final double LONGEST_MILLIS = 2_000;
+    private static final double TARGET_FAILOVER_MILLIS = 2_000;
 
-    private static final double LONGEST_TRANSFER_MILLIS = 150;
+    private static final double TARGET_TRANSFER_MILLIS = 150;
     private static final int LAST_LINES = 20;
 
     @Option(
@@ -82,9 +82,9 @@ public final class FailoverRun implements Runnable {
                 nanos.add(gone - killed + probe.awaitFirstSentSince(gone));
             }
             System.out.printf("kill %d of %s: %d ms%n", i + 1, leader, nanos.get(i) / 1_000_000);
-            explain(cluster, nanos.get(i), LONGEST_MILLIS);
+            explain(cluster, nanos.get(i), TARGET_FAILOVER_MILLIS);
             leader.restart();
-            awaitLevel(leader);
+            awaitCaughtUp(leader);
         }
         return LatencySeries.ofNanos(nanos);
     }
@@ -98,11 +98,11 @@ public final class FailoverRun implements Runnable {
                 long begin = System.nanoTime();
                 cluster.moveLeader(to);
                 long end = System.nanoTime() + AFTER_TRANSFER.toNanos();
-                Await.until("transfer is over", PATIENCE, () -> System.nanoTime() > end);
+                Await.until("transfer is over", TIMEOUT, () -> System.nanoTime() > end);
                 nanos.add(probe.longestGap(begin, end));
             }
             System.out.printf("transfer %d to %s: %.1f ms%n", i + 1, to, nanos.get(i) / 1e6);
-            explain(cluster, nanos.get(i), LONGEST_TRANSFER_MILLIS);
+            explain(cluster, nanos.get(i), TARGET_TRANSFER_MILLIS);
         }
         return LatencySeries.ofNanos(nanos);
     }
@@ -110,12 +110,12 @@ public final class FailoverRun implements Runnable {
     /** Prints the last log lines of the members after a pause that was too long. */
     private static void explain(FaultCluster cluster, long nanos, double longestMillis) {
         if (nanos > longestMillis * 1e6) {
-            cluster.members().forEach(member -> System.out.println(member + ":\n" + member.told(LAST_LINES)));
+            cluster.members().forEach(member -> System.out.println(member + ":\n" + member.logTail(LAST_LINES)));
         }
     }
 
     /** Waits until the member serves a linearizable read, so that all three members are up at the next kill. */
-    private static void awaitLevel(ClusterMember member) {
-        Await.seldom(member + " has caught up", PATIENCE, () -> member.read("probe"));
+    private static void awaitCaughtUp(ClusterMember member) {
+        Await.pollSlowly(member + " has caught up", TIMEOUT, () -> member.read("probe"));
     }
 }

@@ -34,7 +34,7 @@ public final class RejoinRun implements Runnable {
     /** The minimum number of puts for a meaningful p99. */
     private static final int ENOUGH = 1_000;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int ENTRY_BYTES = 100;
     private static final int VALUE_BYTES = 16 << 10;
     private static final String QUOTA = "--quota-backend-bytes=8000000000";
@@ -98,26 +98,26 @@ public final class RejoinRun implements Runnable {
         try (WriteProbe probe = WriteProbe.start(List.of(leader), PERIOD)) {
             probe.awaitMore(SETTLED); // the store may still be compacting the earlier writes
             long quiet = System.nanoTime();
-            Await.until("quiet seconds", PATIENCE, () -> System.nanoTime() > quiet + BEFORE.toNanos());
+            Await.until("quiet seconds", TIMEOUT, () -> System.nanoTime() > quiet + BEFORE.toNanos());
             leader.put("marker", what);
             long start = System.nanoTime();
             ClusterMember member = begin.get();
             Transfer transfer = new Transfer(member);
-            Await.seldom(member + " has caught up", PATIENCE, () -> {
-                transfer.look();
+            Await.pollSlowly(member + " has caught up", TIMEOUT, () -> {
+                transfer.poll();
                 if (transfer.isUnderWay()) return Optional.empty(); // more requests would disturb the measurement
                 return member.holds("marker", what) ? Optional.of(true) : Optional.empty();
             });
-            long level = System.nanoTime();
-            System.out.printf(Locale.ROOT, "%s: caught up after %.1f s%n", what, (level - start) / 1e9);
+            long caughtUpNanos = System.nanoTime();
+            System.out.printf(Locale.ROOT, "%s: caught up after %.1f s%n", what, (caughtUpNanos - start) / 1e9);
             LatencySeries before = probe.latencies(quiet, start);
-            LatencySeries sending = probe.latencies(transfer.begun, transfer.ended);
+            LatencySeries sending = probe.latencies(transfer.startNanos, transfer.endNanos);
             System.out.println("  put at the leader before: " + before);
-            System.out.println("    while the member starts: " + probe.latencies(start, transfer.begun));
+            System.out.println("    while the member starts: " + probe.latencies(start, transfer.startNanos));
             System.out.println("    during the snapshot transfer: " + sending);
-            System.out.println("    until it has caught up: " + probe.latencies(transfer.ended, level));
+            System.out.println("    until it has caught up: " + probe.latencies(transfer.endNanos, caughtUpNanos));
             boolean slower = sending.millis().size() >= ENOUGH && sending.at(0.99) > 2 * before.at(0.99);
-            boolean late = level - start > limit.toNanos();
+            boolean late = caughtUpNanos - start > limit.toNanos();
             System.out.println(slower || late ? "  target missed" : "  target met");
         }
     }
@@ -125,24 +125,24 @@ public final class RejoinRun implements Runnable {
     /** The start and end of the snapshot transfer to a member, taken from its log. actd and etcd log the same words. */
     private static final class Transfer {
         private final ClusterMember member;
-        private long begun = Long.MAX_VALUE;
-        private long ended = Long.MAX_VALUE;
+        private long startNanos = Long.MAX_VALUE;
+        private long endNanos = Long.MAX_VALUE;
 
         Transfer(ClusterMember member) {
             this.member = member;
         }
 
         boolean isUnderWay() {
-            return begun < Long.MAX_VALUE && ended == Long.MAX_VALUE;
+            return startNanos < Long.MAX_VALUE && endNanos == Long.MAX_VALUE;
         }
 
-        void look() {
-            String told = member.told(Integer.MAX_VALUE);
-            if (told.contains("receiving")) {
-                begun = Math.min(begun, System.nanoTime());
+        void poll() {
+            String output = member.logTail(Integer.MAX_VALUE);
+            if (output.contains("receiving")) {
+                startNanos = Math.min(startNanos, System.nanoTime());
             }
-            if (told.contains("received")) {
-                ended = Math.min(ended, System.nanoTime());
+            if (output.contains("received")) {
+                endNanos = Math.min(endNanos, System.nanoTime());
             }
         }
     }

@@ -26,11 +26,11 @@ import picocli.CommandLine.Unmatched;
         })
 public final class WatchersRun implements Runnable {
     private static final Duration USUAL = Duration.ofSeconds(30);
-    private static final int FLOODS = 5;
+    private static final int BURSTS = 5;
     private static final int PUTS = 10_000;
     private static final int VALUE_BYTES = 100;
-    private static final double LONGEST_LAG_MILLIS = 100;
-    private static final double LEAST_PACE = 0.9;
+    private static final double MAX_LAG_MILLIS = 100;
+    private static final double MIN_THROUGHPUT_RATIO = 0.9;
 
     @Option(names = "--watchers", paramLabel = "N", description = "all watchers (default: ${DEFAULT-VALUE})")
     private int watchers = 10_000;
@@ -61,42 +61,43 @@ public final class WatchersRun implements Runnable {
     public void run() {
         try (FaultCluster cluster = new FaultCluster().direct().start(3, memberFlags.toArray(String[]::new));
                 ManyWatchers crowd = new ManyWatchers(cluster.members(), watchers, stopping)) {
-            flood(cluster); // warms up the JVMs
-            flood(cluster);
+            measurePutRate(cluster); // warms up the JVMs
+            measurePutRate(cluster);
             crowd.putFor(USUAL);
             System.out.println("everybody reads: " + LatencySeries.ofNanos(crowd.takeLags()));
-            double usual = flood(cluster);
+            double usual = measurePutRate(cluster);
             crowd.stopReading();
             crowd.putFor(Duration.ofSeconds(seconds));
             LatencySeries lags = LatencySeries.ofNanos(crowd.takeLags());
             System.out.println(stopping + " do not: " + lags);
-            double meanwhile = flood(cluster);
+            double meanwhile = measurePutRate(cluster);
             System.out.printf(
                     Locale.ROOT,
                     "puts a second before %.0f, meanwhile %.0f: %.2f%n",
                     usual,
                     meanwhile,
                     meanwhile / usual);
-            long begun = System.nanoTime();
-            crowd.readOn();
-            System.out.printf(Locale.ROOT, "all watchers caught up after %.1f s%n", (System.nanoTime() - begun) / 1e9);
+            long startNanos = System.nanoTime();
+            crowd.resumeReading();
+            System.out.printf(
+                    Locale.ROOT, "all watchers caught up after %.1f s%n", (System.nanoTime() - startNanos) / 1e9);
             crowd.problems().stream().limit(10).forEach(System.out::println);
-            boolean asWanted = crowd.problems().isEmpty()
-                    && lags.at(0.99) <= LONGEST_LAG_MILLIS
-                    && meanwhile / usual >= LEAST_PACE;
-            System.out.println(asWanted ? "target met" : "target missed");
+            boolean targetMet = crowd.problems().isEmpty()
+                    && lags.at(0.99) <= MAX_LAG_MILLIS
+                    && meanwhile / usual >= MIN_THROUGHPUT_RATIO;
+            System.out.println(targetMet ? "target met" : "target missed");
         }
     }
 
     /** Puts keys without watchers in several series; returns the median of the puts a second. */
-    private static double flood(FaultCluster cluster) {
-        double[] paces = new double[FLOODS];
-        for (int i = 0; i < FLOODS; i++) {
-            long begun = System.nanoTime();
+    private static double measurePutRate(FaultCluster cluster) {
+        double[] rates = new double[BURSTS];
+        for (int i = 0; i < BURSTS; i++) {
+            long startNanos = System.nanoTime();
             ConcurrentLoad.fill(cluster.leader(), PUTS, VALUE_BYTES);
-            paces[i] = PUTS * 1e9 / (System.nanoTime() - begun);
+            rates[i] = PUTS * 1e9 / (System.nanoTime() - startNanos);
         }
-        Arrays.sort(paces);
-        return paces[FLOODS / 2];
+        Arrays.sort(rates);
+        return rates[BURSTS / 2];
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
  * moment at which the cluster accepts writes again.
  */
 final class WriteProbe implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** One acknowledged put. */
     private record Sample(long sentNanos, long doneNanos) {}
@@ -31,7 +31,7 @@ final class WriteProbe implements AutoCloseable {
     private final long periodNanos;
     private final List<Sample> samples = new ArrayList<>(); // guarded by itself; ordered by response time
     private final Thread thread;
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     private WriteProbe(List<EtcdClient> connections, Duration period) {
         this.connections = connections;
@@ -45,12 +45,12 @@ final class WriteProbe implements AutoCloseable {
 
     private void run() {
         long next = System.nanoTime();
-        for (int i = 0; !ended; i++) {
+        for (int i = 0; !stopped; i++) {
             for (EtcdClient connection : connections) {
                 send(connection, i);
             }
             next += periodNanos;
-            while (!ended && System.nanoTime() < next) {
+            while (!stopped && System.nanoTime() < next) {
                 LockSupport.parkNanos(next - System.nanoTime());
             }
         }
@@ -81,9 +81,9 @@ final class WriteProbe implements AutoCloseable {
     }
 
     /** Waits for this many acknowledged puts from now on. */
-    void awaitMore(int howMany) {
-        int enough = count() + howMany;
-        Await.until("the probe makes progress", PATIENCE, () -> count() >= enough);
+    void awaitMore(int count) {
+        int enough = count() + count;
+        Await.until("the probe makes progress", TIMEOUT, () -> count() >= enough);
     }
 
     private int count() {
@@ -94,7 +94,7 @@ final class WriteProbe implements AutoCloseable {
 
     /** The time from that moment to the first acknowledgement of a put sent after it. */
     long awaitFirstSentSince(long nanos) {
-        return Await.value("an acknowledged put", PATIENCE, () -> {
+        return Await.value("an acknowledged put", TIMEOUT, () -> {
             synchronized (samples) {
                 return samples.stream()
                         .filter(sample -> sample.sentNanos() >= nanos)
@@ -131,7 +131,7 @@ final class WriteProbe implements AutoCloseable {
 
     @Override
     public void close() {
-        ended = true;
+        stopped = true;
         LockSupport.unpark(thread);
         try {
             thread.join();

@@ -15,7 +15,7 @@ public final class ExternalCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Longer timeouts for etcdctl: its defaults of five and two seconds are too short on a busy host. */
-    private static final Map<String, String> PATIENT_ETCDCTL =
+    private static final Map<String, String> ETCDCTL_TIMEOUTS =
             Map.of("ETCDCTL_COMMAND_TIMEOUT", "20s", "ETCDCTL_DIAL_TIMEOUT", "10s");
 
     private ExternalCommand() {}
@@ -29,13 +29,13 @@ public final class ExternalCommand {
     }
 
     /** Runs the command with this additional environment and input. Kills it and fails after two minutes. */
-    public static Result run(List<String> words, Map<String, String> environment, String input) {
+    public static Result run(List<String> args, Map<String, String> environment, String input) {
         Path out = temporary();
         Path err = temporary();
         try {
             ProcessBuilder builder =
-                    new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(err.toFile());
-            builder.environment().putAll(PATIENT_ETCDCTL);
+                    new ProcessBuilder(args).redirectOutput(out.toFile()).redirectError(err.toFile());
+            builder.environment().putAll(ETCDCTL_TIMEOUTS);
             builder.environment().putAll(environment);
             Process process = builder.start();
             try (var in = process.getOutputStream()) {
@@ -46,7 +46,7 @@ public final class ExternalCommand {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
-                throw new AssertionError(words + " did not exit:\n" + Files.readString(out) + Files.readString(err));
+                throw new AssertionError(args + " did not exit:\n" + Files.readString(out) + Files.readString(err));
             }
             return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
         } catch (IOException e) {

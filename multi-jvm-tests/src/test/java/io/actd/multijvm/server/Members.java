@@ -53,8 +53,8 @@ public final class Members {
     }
 
     /** A member by its index, from 0. */
-    public ServerProcess member(int place) {
-        return members.get(place);
+    public ServerProcess member(int index) {
+        return members.get(index);
     }
 
     /** The members whose processes run. */
@@ -104,14 +104,14 @@ public final class Members {
     /** Puts a key. Retries while there is no leader, so the put may be executed more than once. */
     public static PutResponse put(ServerProcess at, String key, String value) {
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
-            return Await.answer(key + " is put", TIMEOUT, () -> client.put(key, value));
+            return Await.retry(key + " is put", TIMEOUT, () -> client.put(key, value));
         }
     }
 
     /** Makes a linearizable read at this member, as soon as there is a leader. */
     public static String get(ServerProcess at, String key) {
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
-            return Await.answer(key + " is read", TIMEOUT, () -> client.get(key))
+            return Await.retry(key + " is read", TIMEOUT, () -> client.get(key))
                     .getKvs(0)
                     .getValue()
                     .toStringUtf8();

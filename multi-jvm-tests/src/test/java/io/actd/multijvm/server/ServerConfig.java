@@ -71,8 +71,8 @@ public record ServerConfig(
     }
 
     /** The same server, started through another program such as {@code nice}. */
-    public ServerConfig startedBy(List<String> words) {
-        List<String> all = Stream.concat(launcher.stream(), words.stream()).toList();
+    public ServerConfig startedBy(List<String> args) {
+        List<String> all = Stream.concat(launcher.stream(), args.stream()).toList();
         return new ServerConfig(target, name, initialCluster, dataDir, address, extraFlags, environment, all);
     }
 
@@ -123,15 +123,15 @@ public record ServerConfig(
         String client = "http://" + endpoint();
         String listen = "http://" + address.host() + ":" + address.peerPort();
         // A test run in the background ignores SIGINT. Without env the server would inherit that.
-        List<String> words = new ArrayList<>(List.of("env", "--default-signal=INT,TERM"));
-        words.addAll(launcher);
-        words.addAll(target.command());
+        List<String> args = new ArrayList<>(List.of("env", "--default-signal=INT,TERM"));
+        args.addAll(launcher);
+        args.addAll(target.command());
         String cluster = initialCluster.isEmpty() ? name + "=" + peerUrl() : initialCluster;
         var flags = MemberFlags.of(name, dataDir, client, peerUrl(), cluster);
         flags.put("listen-peer-urls", listen);
         flags.put("logger", "zap");
-        words.addAll(MemberFlags.arguments(flags));
-        words.addAll(extraFlags);
-        return words;
+        args.addAll(MemberFlags.arguments(flags));
+        args.addAll(extraFlags);
+        return args;
     }
 }

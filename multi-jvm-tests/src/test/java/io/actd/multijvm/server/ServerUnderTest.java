@@ -7,7 +7,7 @@ import java.util.List;
 public enum ServerUnderTest {
     ACTD,
     /** The {@link PreviousBuild}, from which tests upgrade members. */
-    EARLIER_ACTD,
+    PREVIOUS_ACTD,
     /** The etcd version whose API actd serves. */
     ETCD;
 
@@ -20,7 +20,7 @@ public enum ServerUnderTest {
     public List<String> command() {
         return switch (this) {
             case ACTD -> List.of(System.getProperty("actd.command", "../bin/actd"));
-            case EARLIER_ACTD -> List.of(PreviousBuild.home() + "/bin/actd");
+            case PREVIOUS_ACTD -> List.of(PreviousBuild.home() + "/bin/actd");
             case ETCD -> List.of(Etcd.binary("etcd"));
         };
     }

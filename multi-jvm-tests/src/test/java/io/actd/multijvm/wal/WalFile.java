@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 /** The records of one WAL segment, delimited only by their lengths (spec FM-9, FM-10). */
 public record WalFile(Path path, List<Record> records) {
     /** The format in which a member reports an offset in its WAL. */
-    public static final Pattern PLACE = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal at byte \\d+");
+    public static final Pattern LOCATION = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal at byte \\d+");
 
     /** A record: its offset, the offset of the next record, and its bytes as text. */
     public record Record(long begin, long end, String text) {}
 
     /** The only segment of a small member. */
-    public static WalFile onlyOne(Path walDir) {
+    public static WalFile readOnlySegment(Path walDir) {
         List<Path> segments = segments(walDir);
         if (segments.size() != 1) {
             throw new AssertionError("segments: " + segments);

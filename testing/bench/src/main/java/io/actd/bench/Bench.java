@@ -50,8 +50,7 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--auth",
-            description =
-                    "servers that require authentication: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+            description = "servers that require authentication: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private Auth auth = Auth.NONE;
 
     @Option(
@@ -131,9 +130,10 @@ public final class Bench implements Callable<Integer> {
                 return 0;
             }
             // Reads come first, because etcd 3.4 copies a buffer for each read, which grows with the writes.
-            var reads = workloads.stream().filter(Workload::readsOnly).toList();
-            var others =
-                    workloads.stream().filter(workload -> !workload.readsOnly()).toList();
+            var reads = workloads.stream().filter(Workload::isReadOnly).toList();
+            var others = workloads.stream()
+                    .filter(workload -> !workload.isReadOnly())
+                    .toList();
             var rows = new ArrayList<Row>();
             for (var phase : List.of(reads, others)) {
                 progress("warming up");

@@ -56,21 +56,21 @@ final class BenchClient implements AutoCloseable {
     }
 
     /** Makes one call. The response is null if the status is not OK. */
-    <Q, A> void ask(
-            int connection, MethodDescriptor<Q, A> method, Q request, BiConsumer<@Nullable A, Status> answered) {
+    <Q, A> void send(
+            int connection, MethodDescriptor<Q, A> method, Q request, BiConsumer<@Nullable A, Status> onResponse) {
         var call = channels[connection % channels.length].newCall(method, CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
-                    private @Nullable A answer;
+                    private @Nullable A response;
 
                     @Override
                     public void onMessage(A message) {
-                        answer = message;
+                        response = message;
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        answered.accept(status.isOk() ? answer : null, status);
+                        onResponse.accept(status.isOk() ? response : null, status);
                     }
                 },
                 headers());
@@ -90,12 +90,12 @@ final class BenchClient implements AutoCloseable {
     }
 
     private <Q, A> A await(int connection, MethodDescriptor<Q, A> method, Q request) {
-        var answered = new CompletableFuture<A>();
-        ask(connection, method, request, (answer, status) -> {
-            if (answer == null) answered.completeExceptionally(status.asException());
-            else answered.complete(answer);
+        var onResponse = new CompletableFuture<A>();
+        send(connection, method, request, (response, status) -> {
+            if (response == null) onResponse.completeExceptionally(status.asException());
+            else onResponse.complete(response);
         });
-        return answered.join();
+        return onResponse.join();
     }
 
     /** Opens a bidirectional stream. */

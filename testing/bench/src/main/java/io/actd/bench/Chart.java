@@ -19,19 +19,19 @@ final class Chart {
     private static final String ACTD = "#0072b2";
     private static final String ETCD = "#d55e00";
 
-    private final List<String> figures;
+    private final List<String> metrics;
     private final StringBuilder body = new StringBuilder();
     private int rows;
 
-    Chart(List<String> figures) {
-        this.figures = figures;
+    Chart(List<String> metrics) {
+        this.metrics = metrics;
     }
 
     /** Each server has a list of metric values for each size. The last metrics may be missing. */
     void addRow(String name, List<Integer> sizes, List<List<Double>> actd, List<List<Double>> etcd) {
         for (int column = 0; column < actd.getFirst().size(); column++) {
             add("<g transform='translate(%d %d)'>", MARGIN + column * CELL_WIDTH, MARGIN + rows * CELL_HEIGHT);
-            add("<text x='%d' y='-10' font-weight='bold'>%s</text>", WIDTH / 2, figures.get(column));
+            add("<text x='%d' y='-10' font-weight='bold'>%s</text>", WIDTH / 2, metrics.get(column));
             add("<text x='%d' y='%d'>%s</text>", WIDTH / 2, HEIGHT + 32, name);
             draw(sizes, column(actd, column), column(etcd, column));
             add("</g>");
@@ -65,13 +65,13 @@ final class Chart {
     }
 
     private void line(
-            List<Integer> sizes, List<Double> values, DoubleUnaryOperator x, DoubleUnaryOperator y, String colour) {
+            List<Integer> sizes, List<Double> values, DoubleUnaryOperator x, DoubleUnaryOperator y, String color) {
         var points = new StringBuilder();
         for (int i = 0; i < sizes.size(); i++) {
             points.append(String.format(
                     Locale.ROOT, "%.0f,%.0f ", x.applyAsDouble(sizes.get(i)), y.applyAsDouble(values.get(i))));
         }
-        add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", points, colour);
+        add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", points, color);
     }
 
     private static String label(long number) {
@@ -92,6 +92,6 @@ final class Chart {
                 <text x='70' y='20' font-size='15' fill='%s'>— actd</text>
                 <text x='150' y='20' font-size='15' fill='%s'>— etcd</text>
                 %s</svg>
-                """, figures.size() * CELL_WIDTH, rows * CELL_HEIGHT + MARGIN / 2, ACTD, ETCD, body);
+                """, metrics.size() * CELL_WIDTH, rows * CELL_HEIGHT + MARGIN / 2, ACTD, ETCD, body);
     }
 }

@@ -23,13 +23,13 @@ final class ClientComparison {
     private static final int MAX_SAMPLES = 4_000_000;
 
     /** A request of one of the clients, in its asynchronous and its blocking form. */
-    private interface Asked {
+    private interface ClientOperation {
         CompletionStage<?> begin(int number);
 
         void await(int number) throws Exception;
     }
 
-    private record Row(String name, Asked ours, Asked theirs, int inFlight) {}
+    private record Row(String name, ClientOperation ours, ClientOperation theirs, int inFlight) {}
 
     private final int seconds;
     private final int rounds;
@@ -48,7 +48,7 @@ final class ClientComparison {
         return "c" + (1_000_000 + number % KEYS);
     }
 
-    private record OurPut(Store store) implements Asked {
+    private record OurPut(Store store) implements ClientOperation {
         @Override
         public CompletionStage<?> begin(int number) {
             return store.async().put(key(number), VALUE);
@@ -60,7 +60,7 @@ final class ClientComparison {
         }
     }
 
-    private record OurGet(Store store) implements Asked {
+    private record OurGet(Store store) implements ClientOperation {
         @Override
         public CompletionStage<?> begin(int number) {
             return store.async().get(key(number));
@@ -76,7 +76,7 @@ final class ClientComparison {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
-    private record JetcdPut(KV kv) implements Asked {
+    private record JetcdPut(KV kv) implements ClientOperation {
         @Override
         public CompletionStage<?> begin(int number) {
             return kv.put(bytes(key(number)), bytes(VALUE));
@@ -88,7 +88,7 @@ final class ClientComparison {
         }
     }
 
-    private record JetcdGet(KV kv) implements Asked {
+    private record JetcdGet(KV kv) implements ClientOperation {
         @Override
         public CompletionStage<?> begin(int number) {
             return kv.get(bytes(key(number)), GetOption.DEFAULT);
@@ -153,16 +153,16 @@ final class ClientComparison {
                 their.failed());
     }
 
-    private static Sample run(Asked client, int inFlight, int seconds) throws Exception {
+    private static Sample run(ClientOperation client, int inFlight, int seconds) throws Exception {
         var run = new Run(client, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), inFlight);
         double cpuBefore = cpuSeconds();
-        long begun = System.nanoTime();
-        if (inFlight == 1) run.oneByOne();
-        else run.together();
-        double took = (System.nanoTime() - begun) / 1e9;
+        long startNanos = System.nanoTime();
+        if (inFlight == 1) run.runSequentially();
+        else run.runConcurrently();
+        double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
         return Sample.of(
                 Arrays.copyOf(run.micros, Math.min(run.done.get(), run.micros.length)),
-                took,
+                elapsedSeconds,
                 cpuSeconds() - cpuBefore,
                 0,
                 run.failed.get());
@@ -174,50 +174,50 @@ final class ClientComparison {
     }
 
     private static final class Run {
-        private final Asked client;
+        private final ClientOperation client;
         private final long until;
         private final int inFlight;
-        private final CountDownLatch ended;
+        private final CountDownLatch finished;
         private final AtomicInteger numbers = new AtomicInteger();
         private final AtomicInteger done = new AtomicInteger();
         private final AtomicInteger failed = new AtomicInteger();
         private final long[] micros = new long[MAX_SAMPLES];
 
-        Run(Asked client, long until, int inFlight) {
+        Run(ClientOperation client, long until, int inFlight) {
             this.client = client;
             this.until = until;
             this.inFlight = inFlight;
-            this.ended = new CountDownLatch(inFlight);
+            this.finished = new CountDownLatch(inFlight);
         }
 
-        void oneByOne() throws Exception {
-            for (long begun = System.nanoTime(); begun < until; begun = System.nanoTime()) {
+        void runSequentially() throws Exception {
+            for (long startNanos = System.nanoTime(); startNanos < until; startNanos = System.nanoTime()) {
                 client.await(numbers.getAndIncrement());
-                took(begun);
+                recordLatency(startNanos);
             }
         }
 
-        void together() throws InterruptedException {
+        void runConcurrently() throws InterruptedException {
             for (int i = 0; i < inFlight; i++) next();
-            ended.await();
+            finished.await();
         }
 
         private void next() {
-            long begun = System.nanoTime();
-            if (begun >= until) {
-                ended.countDown();
+            long startNanos = System.nanoTime();
+            if (startNanos >= until) {
+                finished.countDown();
                 return;
             }
-            client.begin(numbers.getAndIncrement()).whenComplete((answer, failure) -> {
-                if (failure == null) took(begun);
+            client.begin(numbers.getAndIncrement()).whenComplete((response, failure) -> {
+                if (failure == null) recordLatency(startNanos);
                 else failed.incrementAndGet();
                 next();
             });
         }
 
-        private void took(long begun) {
+        private void recordLatency(long startNanos) {
             int at = done.getAndIncrement();
-            if (at < micros.length) micros[at] = (System.nanoTime() - begun) / 1000;
+            if (at < micros.length) micros[at] = (System.nanoTime() - startNanos) / 1000;
         }
     }
 }

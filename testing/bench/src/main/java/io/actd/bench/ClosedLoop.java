@@ -20,19 +20,19 @@ record ClosedLoop<Q extends Message, A extends Message>(
             for (int i = 0; i < connections; i++) client.connect(i);
             var run = new Run(client, System.nanoTime() + seconds * 1_000_000_000L);
             double cpuBefore = target.cpuSeconds();
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (int i = 0; i < inFlight; i++) run.next();
-            run.ended.await();
-            double took = (System.nanoTime() - begun) / 1e9;
+            run.finished.await();
+            double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
             double cpu = target.cpuSeconds() - cpuBefore;
-            return run.latencies.sample(took, cpu, target, run.failed.get());
+            return run.latencies.sample(elapsedSeconds, cpu, target, run.failed.get());
         }
     }
 
     private final class Run {
         private final BenchClient client;
         private final long until;
-        private final CountDownLatch ended = new CountDownLatch(inFlight);
+        private final CountDownLatch finished = new CountDownLatch(inFlight);
         private final AtomicLong numbers = new AtomicLong();
         private final AtomicLong failed = new AtomicLong();
         private final Latencies latencies = new Latencies();
@@ -43,15 +43,15 @@ record ClosedLoop<Q extends Message, A extends Message>(
         }
 
         private void next() {
-            long begun = System.nanoTime();
-            if (begun >= until) {
-                ended.countDown();
+            long startNanos = System.nanoTime();
+            if (startNanos >= until) {
+                finished.countDown();
                 return;
             }
             long number = numbers.incrementAndGet();
-            client.ask((int) (number % connections), method, request.apply(number), (answer, status) -> {
-                if (answer == null) failed.incrementAndGet();
-                else latencies.add(System.nanoTime() - begun);
+            client.send((int) (number % connections), method, request.apply(number), (response, status) -> {
+                if (response == null) failed.incrementAndGet();
+                else latencies.add(System.nanoTime() - startNanos);
                 next();
             });
         }

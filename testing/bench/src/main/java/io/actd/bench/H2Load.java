@@ -43,7 +43,7 @@ record H2Load(
     private static final Pattern DONE = Pattern.compile("(\\d+) done, (\\d+) succeeded, (\\d+) failed");
 
     /** {@code h2load} writes a line for each request. These writes must not compete for the servers' disk. */
-    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     static H2Load grpc(String name, Message request, ServerUnderTest.Members members, int connections, int streams) {
         return new H2Load(name, request, false, members, connections, streams, 0);
@@ -58,17 +58,17 @@ record H2Load(
     }
 
     @Override
-    public boolean readsOnly() {
+    public boolean isReadOnly() {
         return request instanceof RangeRequest;
     }
 
-    private record Answer(long sentMicros, long tookMicros) {}
+    private record ResponseTiming(long sentMicros, long latencyMicros) {}
 
-    private static List<Answer> answers(Path log) throws IOException {
+    private static List<ResponseTiming> responses(Path log) throws IOException {
         try (var lines = Files.lines(log)) {
             return lines.map(line -> line.split("\t", -1))
                     .filter(fields -> fields[1].equals("200"))
-                    .map(fields -> new Answer(Long.parseLong(fields[0]), Long.parseLong(fields[2])))
+                    .map(fields -> new ResponseTiming(Long.parseLong(fields[0]), Long.parseLong(fields[2])))
                     .toList();
         } finally {
             Files.delete(log);
@@ -76,7 +76,7 @@ record H2Load(
     }
 
     private String grpcPath() {
-        return "/" + (readsOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getPutMethod()).getFullMethodName();
+        return "/" + (isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getPutMethod()).getFullMethodName();
     }
 
     /** The request with gRPC's message prefix: the compression flag (off) and the length. */
@@ -90,7 +90,7 @@ record H2Load(
     }
 
     private String jsonPath() {
-        return readsOnly() ? "/v3/kv/range" : "/v3/kv/put";
+        return isReadOnly() ? "/v3/kv/range" : "/v3/kv/put";
     }
 
     /** The request has only fields of the type bytes. */
@@ -115,7 +115,7 @@ record H2Load(
         var loads = new ArrayList<Process>();
         var logs = new ArrayList<Path>();
         for (int port : ports) {
-            logs.add(Files.createTempFile(Files.isDirectory(MEMORY) ? MEMORY : dir, "h2load", ".log"));
+            logs.add(Files.createTempFile(Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : dir, "h2load", ".log"));
             var command = new ArrayList<>(List.of(
                     "h2load",
                     "-D" + seconds,
@@ -142,12 +142,15 @@ record H2Load(
             if (!done.find()) throw new IOException("h2load said: " + output);
             succeeded += Long.parseLong(done.group(2));
             failed += Long.parseLong(done.group(3));
-            var answers = answers(logs.get(i));
-            long first = answers.stream().mapToLong(Answer::sentMicros).min().orElse(0);
+            var responses = responses(logs.get(i));
+            long first = responses.stream()
+                    .mapToLong(ResponseTiming::sentMicros)
+                    .min()
+                    .orElse(0);
             long from = perSecond > 0 ? first + 1_000_000 : first;
-            answers.stream()
-                    .filter(answer -> answer.sentMicros >= from)
-                    .forEach(answer -> micros.add(answer.tookMicros));
+            responses.stream()
+                    .filter(response -> response.sentMicros >= from)
+                    .forEach(response -> micros.add(response.latencyMicros));
         }
         double cpu = target.cpuSeconds() - cpuBefore;
         if (request instanceof PutRequest) {

@@ -68,11 +68,11 @@ record MemoryBenchmark(List<Workload> workloads, int seconds, PrintStream out) {
 
     private State state(String name, ServerUnderTest target) throws Exception {
         long mib = target.residentMib();
-        return seen(target, new State(name, mib, puts(target)));
+        return report(target, new State(name, mib, puts(target)));
     }
 
     /** Prints each result at once, because the whole run takes minutes. */
-    private static State seen(ServerUnderTest target, State state) {
+    private static State report(ServerUnderTest target, State state) {
         System.err.printf(
                 Locale.ROOT,
                 "%s, %s: %d MiB, Put p50 %.0f us p99 %.0f us%n",
@@ -99,7 +99,7 @@ record MemoryBenchmark(List<Workload> workloads, int seconds, PrintStream out) {
         var listed = lists.join();
         var name = String.format(
                 Locale.ROOT, "%d clients list them all (%s: %.1f/s)", READERS, target.name, listed.perSecond());
-        return seen(target, new State(name, Math.max(mib, listed.residentMib()), puts));
+        return report(target, new State(name, Math.max(mib, listed.residentMib()), puts));
     }
 
     private Sample puts(ServerUnderTest target) throws Exception {

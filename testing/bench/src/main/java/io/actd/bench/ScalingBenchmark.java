@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * @param warmUpSeconds load on a new process before it is measured
  */
 record ScalingBenchmark(int seconds, int warmUpSeconds) {
-    private static final List<String> FIGURES = List.of("Puts a second", "p99 ms", "RSS MiB", "restart ms");
+    private static final List<String> METRICS = List.of("Puts a second", "p99 ms", "RSS MiB", "restart ms");
     private static final String PREFIX = "/registry/pods/default/";
     private static final int IN_FLIGHT = 100;
     private static final int KEYS = 10_000;
@@ -44,16 +44,16 @@ record ScalingBenchmark(int seconds, int warmUpSeconds) {
 
     /** Prints a table and writes its chart as SVG. */
     void compare(
-            ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd, Pattern only, Path picture, PrintStream out)
+            ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd, Pattern only, Path chartFile, PrintStream out)
             throws Exception {
         var axes = List.of(
                 new Axis("keys", List.of(10_000, 100_000, 1_000_000, 10_000_000), true, this::keys),
                 new Axis("connections", List.of(1, 100, 1000, 10_000), false, this::connections),
                 new Axis("watches", List.of(1, 1000, 10_000, 100_000), false, this::watches),
                 new Axis("bytes in a value", List.of(64, 1 << 10, 32 << 10, 1 << 20), false, this::values));
-        var chart = new Chart(FIGURES);
-        out.println("| actd / etcd | " + String.join(" | ", FIGURES) + " |");
-        out.println("|---" + "|--:".repeat(FIGURES.size()) + "|");
+        var chart = new Chart(METRICS);
+        out.println("| actd / etcd | " + String.join(" | ", METRICS) + " |");
+        out.println("|---" + "|--:".repeat(METRICS.size()) + "|");
         for (var axis : axes) {
             if (!only.matcher(axis.name).find()) continue;
             var ours = measure(actd, axis);
@@ -61,20 +61,20 @@ record ScalingBenchmark(int seconds, int warmUpSeconds) {
             chart.addRow(axis.name, axis.sizes, ours, theirs);
             for (int step = 0; step < axis.sizes.size(); step++) {
                 out.printf(Locale.ROOT, "| %s: %d |", axis.name, axis.sizes.get(step));
-                for (int figure = 0; figure < ours.get(step).size(); figure++) {
+                for (int metric = 0; metric < ours.get(step).size(); metric++) {
                     out.printf(
                             Locale.ROOT,
                             " %.0f / %.0f |",
-                            ours.get(step).get(figure),
-                            theirs.get(step).get(figure));
+                            ours.get(step).get(metric),
+                            theirs.get(step).get(metric));
                 }
                 out.println();
             }
         }
-        Files.writeString(picture, chart.svg());
+        Files.writeString(chartFile, chart.svg());
     }
 
-    /** The {@link #FIGURES} for each size. */
+    /** The {@link #METRICS} for each size. */
     private List<List<Double>> measure(ServerUnderTest.Starter server, Axis axis) throws Exception {
         var steps = new ArrayList<List<Double>>();
         try (var target = server.start(1)) {
@@ -83,12 +83,12 @@ record ScalingBenchmark(int seconds, int warmUpSeconds) {
                 if (axis.stored) grow(target, before, size);
                 if (axis.stored || before == 0) puts(n -> put(n % KEYS, VALUE)).run(target, warmUpSeconds);
                 var sample = axis.step.measure(target, size);
-                var figures = new ArrayList<>(
+                var metrics = new ArrayList<>(
                         List.of(sample.perSecond(), sample.p99Micros() / 1000, (double) sample.residentMib()));
-                if (axis.stored) figures.add(target.startMillis());
+                if (axis.stored) metrics.add(target.startMillis());
                 System.err.println(
-                        target.name + ", " + size + " " + axis.name + ": " + figures + ", failed " + sample.failed());
-                steps.add(figures);
+                        target.name + ", " + size + " " + axis.name + ": " + metrics + ", failed " + sample.failed());
+                steps.add(metrics);
                 before = size;
             }
         }

@@ -81,16 +81,17 @@ final class ServerUnderTest implements AutoCloseable {
     private void launch(Runnable startProcesses) throws IOException, InterruptedException {
         // Fails, but loads the client's classes before the measurement begins.
         callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         startProcesses.run();
         awaitPort(0);
         while (!tls
                 && callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT)
                         .isEmpty()) {
-            if (System.nanoTime() - begun > START_TIMEOUT_NANOS) throw new IOException(name + " did not accept a Put in time");
+            if (System.nanoTime() - startNanos > START_TIMEOUT_NANOS)
+                throw new IOException(name + " did not accept a Put in time");
             pause(POLL_MILLIS);
         }
-        startMillis = (System.nanoTime() - begun) / 1e6;
+        startMillis = (System.nanoTime() - startNanos) / 1e6;
         for (int i = 1; i < processes.size(); i++) awaitPort(i);
         findLeader();
     }
@@ -149,7 +150,7 @@ final class ServerUnderTest implements AutoCloseable {
     <Q, R> Optional<R> callOnce(int port, MethodDescriptor<Q, R> method, Q request) {
         var result = new CompletableFuture<Optional<R>>();
         try (var client = client(port, 1)) {
-            client.ask(0, method, request, (response, status) -> result.complete(Optional.ofNullable(response)));
+            client.send(0, method, request, (response, status) -> result.complete(Optional.ofNullable(response)));
             return result.completeOnTimeout(Optional.empty(), 30, TimeUnit.SECONDS)
                     .join();
         }
@@ -168,13 +169,13 @@ final class ServerUnderTest implements AutoCloseable {
     }
 
     private void awaitPort(int member) throws IOException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
             try (var socket = new Socket()) {
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPorts.get(member)), 200);
                 return;
             } catch (IOException notYet) {
-                if (!processes.get(member).isAlive() || System.nanoTime() - begun > START_TIMEOUT_NANOS) {
+                if (!processes.get(member).isAlive() || System.nanoTime() - startNanos > START_TIMEOUT_NANOS) {
                     throw new IOException(name + " did not start serving on port " + clientPorts.get(member), notYet);
                 }
                 pause(POLL_MILLIS);
@@ -186,7 +187,7 @@ final class ServerUnderTest implements AutoCloseable {
     void findLeader() throws InterruptedException {
         if (hasUsers) token = BenchUser.login(this); // the previous token may have expired
         for (int i = 0; i < clientPorts.size(); i++) {
-            if (Workloads.leads(this, clientPorts.get(i))) {
+            if (Workloads.isLeader(this, clientPorts.get(i))) {
                 leader = i;
                 return;
             }

@@ -54,31 +54,32 @@ final class StreamWorkloads {
                         .setValue(ByteString.copyFrom(new byte[256]))
                         .build();
                 double cpuBefore = target.cpuSeconds();
-                long begun = System.nanoTime();
-                long until = begun + seconds * 1_000_000_000L;
+                long startNanos = System.nanoTime();
+                long until = startNanos + seconds * 1_000_000_000L;
                 while (System.nanoTime() < until) {
                     var all = round.begin(watchers);
-                    client.ask(0, KVGrpc.getPutMethod(), put, (answer, status) -> {});
+                    client.send(0, KVGrpc.getPutMethod(), put, (response, status) -> {});
                     all.get(30, TimeUnit.SECONDS);
                 }
-                return latencies.sample((System.nanoTime() - begun) / 1e9, target.cpuSeconds() - cpuBefore, target, 0);
+                return latencies.sample(
+                        (System.nanoTime() - startNanos) / 1e9, target.cpuSeconds() - cpuBefore, target, 0);
             }
         }
 
         private static final class Round {
-            private volatile long begun;
+            private volatile long startNanos;
             private final AtomicLong missing = new AtomicLong();
             private volatile CompletableFuture<Void> all = new CompletableFuture<>();
 
             CompletableFuture<Void> begin(int watchers) {
                 all = new CompletableFuture<>();
                 missing.set(watchers);
-                begun = System.nanoTime();
+                startNanos = System.nanoTime();
                 return all;
             }
 
             void delivered(Latencies latencies, int events) {
-                for (int i = 0; i < events; i++) latencies.add(System.nanoTime() - begun);
+                for (int i = 0; i < events; i++) latencies.add(System.nanoTime() - startNanos);
                 if (missing.addAndGet(-events) == 0) all.complete(null);
             }
         }
@@ -94,16 +95,16 @@ final class StreamWorkloads {
                 var ids = new ArrayList<Long>();
                 for (int i = 0; i < leases; i++) ids.add(Workloads.grant(client));
                 double cpuBefore = target.cpuSeconds();
-                long begun = System.nanoTime();
-                long until = begun + seconds * 1_000_000_000L;
-                var ended = new CountDownLatch(leases);
+                long startNanos = System.nanoTime();
+                long until = startNanos + seconds * 1_000_000_000L;
+                var finished = new CountDownLatch(leases);
                 for (int i = 0; i < leases; i++) {
-                    var stream = new KeepAliveStream(ids.get(i), until, latencies, failed, ended);
+                    var stream = new KeepAliveStream(ids.get(i), until, latencies, failed, finished);
                     stream.begin(client.open(i, LeaseGrpc.getLeaseKeepAliveMethod(), stream));
                 }
-                ended.await();
+                finished.await();
                 return latencies.sample(
-                        (System.nanoTime() - begun) / 1e9, target.cpuSeconds() - cpuBefore, target, failed.get());
+                        (System.nanoTime() - startNanos) / 1e9, target.cpuSeconds() - cpuBefore, target, failed.get());
             }
         }
     }
@@ -113,42 +114,42 @@ final class StreamWorkloads {
         private final long until;
         private final Latencies latencies;
         private final AtomicLong failed;
-        private final CountDownLatch ended;
+        private final CountDownLatch finished;
         private final CompletableFuture<ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse>> call =
                 new CompletableFuture<>();
-        private volatile long asked;
+        private volatile long sentNanos;
 
-        KeepAliveStream(long lease, long until, Latencies latencies, AtomicLong failed, CountDownLatch ended) {
+        KeepAliveStream(long lease, long until, Latencies latencies, AtomicLong failed, CountDownLatch finished) {
             this.request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
             this.until = until;
             this.latencies = latencies;
             this.failed = failed;
-            this.ended = ended;
+            this.finished = finished;
         }
 
         void begin(ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> opened) {
             call.complete(opened);
-            ask(opened);
+            send(opened);
         }
 
-        private void ask(ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> open) {
-            asked = System.nanoTime();
+        private void send(ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> open) {
+            sentNanos = System.nanoTime();
             open.sendMessage(request);
         }
 
         @Override
-        public void onMessage(LeaseKeepAliveResponse answer) {
+        public void onMessage(LeaseKeepAliveResponse response) {
             long now = System.nanoTime();
-            latencies.add(now - asked);
-            if (answer.getTTL() <= 0) failed.incrementAndGet();
-            if (now < until) ask(call.join());
+            latencies.add(now - sentNanos);
+            if (response.getTTL() <= 0) failed.incrementAndGet();
+            if (now < until) send(call.join());
             else call.join().halfClose();
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
             if (!status.isOk()) failed.incrementAndGet();
-            ended.countDown();
+            finished.countDown();
         }
     }
 }

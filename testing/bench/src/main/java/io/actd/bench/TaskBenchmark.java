@@ -43,13 +43,14 @@ final class TaskBenchmark {
             new Task(
                     "start",
                     1,
-                    target -> note(target, "one member, from the start until a Put is answered", target.startMillis())),
-            new Task("cluster", 3, this::youngCluster),
+                    target ->
+                            record(target, "one member, from the start until a Put is answered", target.startMillis())),
+            new Task("cluster", 3, this::newCluster),
             new Task("connections", 1, this::connections),
             new Task("lists", 1, this::lists),
             new Task("watch", 1, this::resumedWatch),
             new Task("leases", 1, this::leases),
-            new Task("locks", 1, this::waitingForALock),
+            new Task("locks", 1, this::lockWaiters),
             new Task("defragment", 1, this::defragment));
 
     /** The measured milliseconds, by row and by name of the server. */
@@ -80,7 +81,7 @@ final class TaskBenchmark {
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 
-    private void note(ServerUnderTest target, String row, double millis) {
+    private void record(ServerUnderTest target, String row, double millis) {
         System.err.printf(Locale.ROOT, "%s: %s %.2f ms%n", row, target.name, millis);
         rows.computeIfAbsent(row, any -> new LinkedHashMap<>())
                 .computeIfAbsent(target.name, any -> new ArrayList<>())
@@ -98,11 +99,11 @@ final class TaskBenchmark {
                 / 1000;
     }
 
-    private void youngCluster(ServerUnderTest target) {
-        note(target, "three members, from the start until a Put is answered", target.startMillis());
+    private void newCluster(ServerUnderTest target) {
+        record(target, "three members, from the start until a Put is answered", target.startMillis());
         try (var client =
                 target.client(target.ports(ServerUnderTest.Members.FOLLOWER).getFirst(), 1)) {
-            note(
+            record(
                     target,
                     "median of their first 300 Puts at a follower",
                     medianMillis(target, 300, () -> client.await(KVGrpc.getPutMethod(), HOT_PUT)));
@@ -114,12 +115,12 @@ final class TaskBenchmark {
                 .isPresent();
         try (var threads = Executors.newFixedThreadPool(8)) {
             for (int batch = 0; batch <= 5; batch++) {
-                long begun = System.nanoTime();
-                for (var answered : threads.invokeAll(Collections.nCopies(2000, get))) {
-                    if (!answered.get()) throw new IllegalStateException("a Get failed");
+                long startNanos = System.nanoTime();
+                for (var onResponse : threads.invokeAll(Collections.nCopies(2000, get))) {
+                    if (!onResponse.get()) throw new IllegalStateException("a Get failed");
                 }
-                if (batch == 0) note(target, "2 000 connections, 8 at a time, one Get each", millisSince(begun));
-                if (batch == 5) note(target, "the same after 10 000 connections", millisSince(begun));
+                if (batch == 0) record(target, "2 000 connections, 8 at a time, one Get each", millisSince(startNanos));
+                if (batch == 5) record(target, "the same after 10 000 connections", millisSince(startNanos));
             }
         }
     }
@@ -131,20 +132,20 @@ final class TaskBenchmark {
         Workloads.settle(target);
         try (var client = target.client(1)) {
             var page = Workloads.range("l").setLimit(limit).setRevision(Workloads.revision(target));
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (int first = 0; first < keys; first += limit) {
-                var answer = client.await(
+                var response = client.await(
                         KVGrpc.getRangeMethod(),
                         page.setKey(Workloads.key("l", first)).build());
-                if (answer.getKvsCount() != limit) throw new IllegalStateException("keys are missing");
+                if (response.getKvsCount() != limit) throw new IllegalStateException("keys are missing");
             }
-            note(target, "a page of 500 in a list of 400 000 keys", millisSince(begun) * limit / keys);
+            record(target, "a page of 500 in a list of 400 000 keys", millisSince(startNanos) * limit / keys);
             var last = Workloads.range("l")
                     .setKey(Workloads.key("l", keys / 2))
                     .setLimit(10)
                     .setSortOrder(RangeRequest.SortOrder.DESCEND)
                     .build();
-            note(
+            record(
                     target,
                     "the last 10 of 200 000 keys, descending",
                     medianMillis(target, 5, () -> client.await(KVGrpc.getRangeMethod(), last)));
@@ -160,18 +161,18 @@ final class TaskBenchmark {
                 .setRangeEnd(keys.getRangeEnd())
                 .setStartRevision(1);
         var missing = new AtomicInteger(revisions);
-        var level = new CompletableFuture<Void>();
+        var caughtUp = new CompletableFuture<Void>();
         try (var client = target.client(1)) {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             var call = client.open(0, WatchGrpc.getWatchMethod(), new ClientCall.Listener<>() {
                 @Override
                 public void onMessage(WatchResponse message) {
-                    if (missing.addAndGet(-message.getEventsCount()) <= 0) level.complete(null);
+                    if (missing.addAndGet(-message.getEventsCount()) <= 0) caughtUp.complete(null);
                 }
             });
             call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watch).build());
-            level.get(10, TimeUnit.MINUTES);
-            note(target, "a watch catches up on 150 000 revisions", millisSince(begun));
+            caughtUp.get(10, TimeUnit.MINUTES);
+            record(target, "a watch catches up on 150 000 revisions", millisSince(startNanos));
         }
     }
 
@@ -183,12 +184,12 @@ final class TaskBenchmark {
         Workloads.fill(
                 target, n -> Workloads.put("e", n).toBuilder().setLease(n + 1).build(), leases);
         awaitCount(target, Workloads.range("e"), 0);
-        note(target, "30 000 leases expire: the last key is late by", millisSince(granted) - ttlSeconds * 1000);
+        record(target, "30 000 leases expire: the last key is late by", millisSince(granted) - ttlSeconds * 1000);
     }
 
     /** Grants the leases with the ids 1 to {@code count}. */
     private static void grant(ServerUnderTest target, int count, int ttlSeconds) throws InterruptedException {
-        Workloads.askAll(
+        Workloads.sendAll(
                 target,
                 LeaseGrpc.getLeaseGrantMethod(),
                 n -> LeaseGrantRequest.newBuilder()
@@ -200,34 +201,35 @@ final class TaskBenchmark {
     }
 
     private static void awaitCount(ServerUnderTest target, RangeRequest.Builder keys, int count) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (var client = target.client(1)) {
             while (client.await(KVGrpc.getRangeMethod(), keys.setCountOnly(true).build())
                             .getCount()
                     != count) {
-                if (millisSince(begun) > 600_000) throw new IllegalStateException("there are never " + count + " keys");
+                if (millisSince(startNanos) > 600_000)
+                    throw new IllegalStateException("there are never " + count + " keys");
                 ServerUnderTest.pause(20);
             }
         }
     }
 
-    private void waitingForALock(ServerUnderTest target) throws Exception {
+    private void lockWaiters(ServerUnderTest target) throws Exception {
         int callers = 10_000;
         var puts = H2Load.grpc("puts", HOT_PUT, ServerUnderTest.Members.LEADER, 10, 10);
         grant(target, callers, 3600);
         puts.run(target, 12);
-        note(target, "10 000 Puts, 100 in flight", 1e7 / puts.run(target, 4).perSecond());
+        record(target, "10 000 Puts, 100 in flight", 1e7 / puts.run(target, 4).perSecond());
         var lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("q"));
         var queue = RangeRequest.newBuilder().setKey(lock.getName()).setRangeEnd(ByteString.copyFromUtf8("r"));
         try (var client = target.client(4)) {
             for (int caller = 1; caller <= callers; caller++) {
-                client.ask(
-                        caller, LockGrpc.getLockMethod(), lock.setLease(caller).build(), (answer, status) -> {});
+                client.send(
+                        caller, LockGrpc.getLockMethod(), lock.setLease(caller).build(), (response, status) -> {});
                 // etcd reads the whole queue for each caller, and would run out of memory with all of them at once.
                 if (caller % 100 == 0) awaitCount(target, queue, caller);
             }
             puts.run(target, 6);
-            note(
+            record(
                     target,
                     "the same while 10 000 callers wait for a lock",
                     1e7 / puts.run(target, 4).perSecond());
@@ -241,7 +243,7 @@ final class TaskBenchmark {
         try (var operator = target.client(1)) {
             operator.connect(0);
             puts.run(target, 8);
-            note(
+            record(
                     target,
                     "the slowest Put of one client in two seconds",
                     puts.run(target, 2).maxMicros() / 1000);
@@ -252,7 +254,7 @@ final class TaskBenchmark {
             double slowest = 0;
             do slowest = Math.max(slowest, puts.run(target, 2).maxMicros());
             while (!done.isDone());
-            note(target, "the slowest Put during Defragment of 200 000 keys", slowest / 1000);
+            record(target, "the slowest Put during Defragment of 200 000 keys", slowest / 1000);
             done.join();
         }
     }

@@ -5,7 +5,7 @@ interface Workload {
     String name();
 
     /** Whether the workload writes nothing. */
-    default boolean readsOnly() {
+    default boolean isReadOnly() {
         return false;
     }
 

@@ -111,13 +111,13 @@ final class Workloads {
     static Sample repeat(ServerUnderTest target, BooleanSupplier again, Runnable operation) {
         var latencies = new Latencies();
         double cpuBefore = target.cpuSeconds();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         do {
-            long asked = System.nanoTime();
+            long sentNanos = System.nanoTime();
             operation.run();
-            latencies.add(System.nanoTime() - asked);
+            latencies.add(System.nanoTime() - sentNanos);
         } while (again.getAsBoolean());
-        return latencies.sample((System.nanoTime() - begun) / 1e9, target.cpuSeconds() - cpuBefore, target, 0);
+        return latencies.sample((System.nanoTime() - startNanos) / 1e9, target.cpuSeconds() - cpuBefore, target, 0);
     }
 
     /** The id of a new lease that outlives the workload. */
@@ -195,7 +195,7 @@ final class Workloads {
     }
 
     /** Whether the member on this port is the leader. Waits until the member knows a leader. */
-    static boolean leads(ServerUnderTest target, int port) throws InterruptedException {
+    static boolean isLeader(ServerUnderTest target, int port) throws InterruptedException {
         for (int attempt = 0; attempt < 200; attempt++) {
             var status = target.callOnce(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             if (status.isPresent() && status.get().getLeader() != 0) {
@@ -208,12 +208,12 @@ final class Workloads {
 
     /** Puts {@code count} keys; returns the time taken in seconds. */
     static double load(ServerUnderTest target, String prefix, int count) throws InterruptedException {
-        return askAll(target, KVGrpc.getPutMethod(), n -> put(prefix, n), count, 200);
+        return sendAll(target, KVGrpc.getPutMethod(), n -> put(prefix, n), count, 200);
     }
 
     /** Executes Puts number 0 to {@code count} - 1, batched into transactions. */
     static void fill(ServerUnderTest target, IntFunction<PutRequest> puts, int count) throws InterruptedException {
-        askAll(target, KVGrpc.getTxnMethod(), n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
+        sendAll(target, KVGrpc.getTxnMethod(), n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
     }
 
     static PutRequest put(String prefix, long n) {
@@ -228,34 +228,35 @@ final class Workloads {
         return txn.build();
     }
 
-    /** Sends {@code count} requests to the leader, {@code lanes} at a time; returns the time taken in seconds. */
-    static <Q, R> double askAll(
-            ServerUnderTest target, MethodDescriptor<Q, R> method, IntFunction<Q> requests, int count, int lanes)
+    /** Sends {@code count} requests to the leader, {@code concurrency} at a time; returns the time taken in seconds. */
+    static <Q, R> double sendAll(
+            ServerUnderTest target, MethodDescriptor<Q, R> method, IntFunction<Q> requests, int count, int concurrency)
             throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (var client = target.client(4)) {
-            var ended = new CountDownLatch(lanes);
-            for (int lane = 0; lane < lanes; lane++) askNext(client, method, requests, lane, lanes, count, ended);
-            ended.await();
+            var finished = new CountDownLatch(concurrency);
+            for (int lane = 0; lane < concurrency; lane++)
+                sendNext(client, method, requests, lane, concurrency, count, finished);
+            finished.await();
         }
-        return (System.nanoTime() - begun) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    private static <Q, R> void askNext(
+    private static <Q, R> void sendNext(
             BenchClient client,
             MethodDescriptor<Q, R> method,
             IntFunction<Q> requests,
             int n,
             int step,
             int count,
-            CountDownLatch ended) {
+            CountDownLatch finished) {
         if (n >= count) {
-            ended.countDown();
+            finished.countDown();
             return;
         }
-        client.ask(n, method, requests.apply(n), (answer, status) -> {
+        client.send(n, method, requests.apply(n), (response, status) -> {
             // Retries a failed request, because all keys must exist afterwards.
-            askNext(client, method, requests, answer == null ? n : n + step, step, count, ended);
+            sendNext(client, method, requests, response == null ? n : n + step, step, count, finished);
         });
     }
 }
