@@ -5,7 +5,7 @@
   <artifactId>actd-release</artifactId>
   <packaging>pom</packaging>
   <name>actd release</name>
-  <description>The archive to install from, with its list of contents; built by mvn -Prelease package</description>
+  <description>The release archive and its software bill of materials; built by mvn -Prelease package</description>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId></dependency>

@@ -1,4 +1,4 @@
-# Three members of actd: kubectl apply -f actd.yaml. Clients use http://actd:2379.
+# A three-member actd cluster: kubectl apply -f actd.yaml. Clients use http://actd:2379.
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,7 +9,7 @@ spec:
   ports:
     - {name: client, port: 2379, targetPort: client}
 ---
-# Gives each member a name of its own, from its first moment on.
+# Gives each member a stable DNS name, which resolves before the member is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,7 +23,7 @@ spec:
     - {name: client, port: 2379, targetPort: client}
     - {name: peer, port: 2380, targetPort: peer}
 ---
-# Of three members one may be away.
+# Three members keep their quorum with one member down.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -34,7 +34,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: actd}
 ---
-# Clients may come from anywhere, peers are members only.
+# The client port is open to all pods; the peer port only to members.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -58,12 +58,12 @@ metadata:
   name: actd
   labels: {app.kubernetes.io/name: actd}
   annotations:
-    # The tag names one version, and a member must start without the registry.
+    # The tag is immutable, and a member must be able to start while the registry is down.
     kube-score/ignore: container-image-pull-policy
 spec:
   serviceName: actd-members
   replicas: 3
-  # A new cluster needs all members at once. Updates still go one by one.
+  # Bootstrap needs all members running. Rolling updates still replace one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: actd}
@@ -106,12 +106,12 @@ spec:
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
-          # The heap may take half of the limit, and keys and leases 30 % of the heap: 300 MiB, or about 4 million keys of 60 bytes.
-          # With values of 500 bytes, these also fill the default quota of 2 GiB. Raise both together (docs/operations/deploy.md).
+          # The heap may use half of the limit, and keys and leases 30 % of the heap: 300 MiB, or about 4 million keys of 60 bytes.
+          # With values of 500 bytes, these also fill the default quota of 2 GiB. Raise both together (docs/operations/sizing.md).
           resources:
             requests: {cpu: 500m, memory: 2Gi, ephemeral-storage: 100Mi}
             limits: {cpu: "2", memory: 2Gi, ephemeral-storage: 1Gi}
-          # A large store takes its time until it serves.
+          # Allows ten minutes for loading a large store.
           startupProbe:
             httpGet: {path: /livez, port: client}
             periodSeconds: 5

@@ -1,4 +1,4 @@
-# Saves every change of actd as it comes: kubectl apply -f backup.yaml
+# Continuous backup of the actd cluster: kubectl apply -f backup.yaml
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,7 +7,7 @@ spec:
   clusterIP: None
   selector: {app.kubernetes.io/name: actd-backup}
 ---
-# Nobody needs to reach it.
+# Denies all ingress: the backup only makes outgoing connections.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -23,7 +23,7 @@ metadata:
   name: actd-backup
   labels: {app.kubernetes.io/name: actd-backup}
   annotations:
-    # The tag names one version, and it must start without the registry.
+    # The tag is immutable, and the backup must be able to start while the registry is down.
     kube-score/ignore: container-image-pull-policy
 spec:
   serviceName: actd-backup
@@ -50,7 +50,7 @@ spec:
           resources:
             requests: {cpu: 100m, memory: 256Mi, ephemeral-storage: 100Mi}
             limits: {cpu: "1", memory: 1Gi, ephemeral-storage: 1Gi}
-          # Not ready: nothing was saved for two minutes, though the server tells every two seconds that there is nothing new.
+          # Fails if nothing was written for two minutes. An idle backup still records progress every two seconds.
           readinessProbe:
             exec:
               command: [sh, -c, 'test -n "$(find /backup -name "*.changes.part" -mmin -2)"']

@@ -1,4 +1,4 @@
-# Alerts for Prometheus, for members that are scraped with job="actd". Most hold for etcd, too.
+# Prometheus alerting rules for members scraped with job="actd". See docs/operations/monitoring.md.
 groups:
   - name: actd
     rules:
@@ -8,13 +8,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is down"
-          description: "The cluster goes on as long as most of its members are there."
+          description: "The cluster stays available as long as a majority of its members is up."
       - alert: ActdNoQuorum
         expr: sum by (job) (up{job="actd"}) < (count by (job) (up{job="actd"}) + 1) / 2
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Most members are down: nothing can be written"
+          summary: "The cluster has lost its quorum and cannot accept writes"
       - alert: ActdNoLeader
         expr: etcd_server_has_leader{job="actd"} == 0
         for: 1m
@@ -25,14 +25,14 @@ groups:
         expr: increase(etcd_server_leader_changes_seen_total{job="actd"}[15m]) > 4
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} saw {{ $value }} changes of the leader in 15 minutes"
-          description: "Slow disks, a slow network or too little processor time."
+          summary: "{{ $labels.instance }} saw {{ $value }} leader changes in 15 minutes"
+          description: "Check disk latency, network latency and CPU."
       - alert: ActdNoSpace
         expr: max by (alarm_type) (etcd_debugging_server_alarms{job="actd"}) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The alarm {{ $labels.alarm_type }} is on"
-          description: "NOSPACE: free space, then etcdctl alarm disarm. Until then nothing can be written."
+          summary: "The {{ $labels.alarm_type }} alarm is active"
+          description: "Writes are rejected. For NOSPACE, free up space and run etcdctl alarm disarm."
       - alert: ActdQuotaNearlyUsed
         expr: etcd_mvcc_db_total_size_in_bytes{job="actd"} / etcd_server_quota_backend_bytes{job="actd"} > 0.8
         for: 10m
@@ -45,25 +45,25 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap for {{ $labels.holder }}"
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its {{ $labels.holder }} memory budget"
           description: "Delete and compact, or give every member a larger heap."
       - alert: ActdSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="actd"}[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One of 100 syncs of {{ $labels.instance }} takes more than {{ $value | humanizeDuration }}"
+          summary: "The p99 WAL fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
       - alert: ActdProposalsFail
         expr: increase(etcd_server_proposals_failed_total{job="actd"}[15m]) > 5
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} writes of {{ $labels.instance }} failed in 15 minutes"
+          summary: "{{ $value }} proposals failed on {{ $labels.instance }} in 15 minutes"
       - alert: ActdPeerUnreachable
         expr: actd_cluster_peer_reachable{job="actd"} == 0
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not reach {{ $labels.To }}"
+          summary: "{{ $labels.instance }} cannot reach peer {{ $labels.To }}"
       - alert: ActdFilesNearlyUsed
         expr: process_open_fds{job="actd"} / process_max_fds{job="actd"} > 0.8
         for: 10m
