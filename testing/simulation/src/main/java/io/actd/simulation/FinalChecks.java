@@ -62,8 +62,8 @@ final class FinalChecks {
     List<String> verify(long collectedRevision) {
         var violations = new ArrayList<String>();
         if (!hasConverged(collectedRevision)) {
-            violations.add(
-                    "LIVENESS members did not converge after all faults healed: watched revision " + collectedRevision + ", " + describeHosts());
+            violations.add("LIVENESS members did not converge after all faults healed: watched revision "
+                    + collectedRevision + ", " + describeHosts());
             return violations;
         }
         HashKVResponse first = null;

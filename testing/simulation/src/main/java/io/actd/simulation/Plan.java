@@ -121,7 +121,8 @@ public record Plan(
     private static List<Fault> faults(SplittableRandom random, int members, int joining, Duration load) {
         var faults = new ArrayList<>(FaultGenerator.mixed(random, members + joining, load));
         faults.addAll(FaultGenerator.growth(random, joining, load));
-        faults.addAll(FaultGenerator.lostDisks(random, members + joining, load)); // drawn last, so that existing seeds keep their other faults
+        faults.addAll(FaultGenerator.lostDisks(
+                random, members + joining, load)); // drawn last, so that existing seeds keep their other faults
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }

@@ -321,7 +321,8 @@ public final class Simulation {
         if (!fatal || !path.toString().endsWith(".wal") || process == null) return;
         environment.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (process.isAlive() && !process.isPaused())
-                reportViolation("EXITS_ON_WAL_ERROR " + host.name() + " keeps running after a failed " + operation + " of " + path);
+                reportViolation("EXITS_ON_WAL_ERROR " + host.name() + " keeps running after a failed " + operation
+                        + " of " + path);
         });
     }
 
@@ -331,8 +332,7 @@ public final class Simulation {
     }
 
     private void onUnrecoverable(Host host) {
-        reportViolation(
-                "STARTS_AFTER_REPAIR " + host.name() + " does not start with its restored files: " + lastError);
+        reportViolation("STARTS_AFTER_REPAIR " + host.name() + " does not start with its restored files: " + lastError);
     }
 
     private void onProcessExit(Host host, Host.ExitCause cause, @Nullable Throwable reason) {

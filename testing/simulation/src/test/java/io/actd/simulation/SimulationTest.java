@@ -45,7 +45,8 @@ class SimulationTest {
             Plan.mixed(683, 1), // the same
             Plan.mixed(
                     987, 1), // LessorResponsesTest: a leader that was removed renewed a lease the next one had revoked
-            Plan.mixed(2226, 3), // MembershipTest: the leader of two voters was removed, and the other never learned of it
+            Plan.mixed(
+                    2226, 3), // MembershipTest: the leader of two voters was removed, and the other never learned of it
             Plan.mixed(3003, 3), // LessorResponsesTest: a keep-alive succeeded after the lease's revocation had
             Plan.mixed(3055, 3), // the same
             Plan.mixed(3090, 3), // the same
@@ -56,10 +57,13 @@ class SimulationTest {
             Plan.mixed(
                     1795344202301L, 1), // LinearizabilityCheckerTest: too many writes of unknown outcome for the search
             Plan.mixed(
-                    3016551, 3), // BootstrapOrJoinTest: a disk rolled back to before it joined waited forever to be registered
+                    3016551,
+                    3), // BootstrapOrJoinTest: a disk rolled back to before it joined waited forever to be registered
             Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
             Plan.mixed(3014882, 3), // LivenessCheckerTest: the leader had the lasting fault, and crashed late
-            Plan.mixed(9230, 3)); // a bug of the simulation: a call still in flight at the end was missing from the history
+            Plan.mixed(
+                    9230,
+                    3)); // a bug of the simulation: a call still in flight at the end was missing from the history
 
     @Tag("soak")
     @Test

@@ -83,7 +83,7 @@ public final class AppliedStateChecker {
     void checkRevision(String name, long revision, int events) {
         var other = changes.putIfAbsent(revision, new Observation<>(events, name));
         if (other != null && other.value() != events)
-            onViolation.accept(
-                    "STATE_MACHINE_SAFETY revision " + revision + " of " + name + " differs from that of " + other.member());
+            onViolation.accept("STATE_MACHINE_SAFETY revision " + revision + " of " + name + " differs from that of "
+                    + other.member());
     }
 }

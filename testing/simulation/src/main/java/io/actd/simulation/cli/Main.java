@@ -49,7 +49,10 @@ public final class Main implements Callable<Integer> {
             description = "size of the cluster; by default the seed chooses 1, 3 or 5")
     private int members;
 
-    @Option(names = "--threads", paramLabel = "T", description = "number of seeds that run in parallel (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--threads",
+            paramLabel = "T",
+            description = "number of seeds that run in parallel (default: ${DEFAULT-VALUE})")
     private int threads = 1;
 
     @Option(
@@ -59,7 +62,9 @@ public final class Main implements Callable<Integer> {
                     "runs one scenario of docs/design/track-record.md (D1, R1, W1...) instead of a mix of all faults")
     private @Nullable Scenario scenario;
 
-    @Option(names = "--scenarios", description = "runs all scenarios with a few seeds, and prints the events that they reached")
+    @Option(
+            names = "--scenarios",
+            description = "runs all scenarios with a few seeds, and prints the events that they reached")
     private boolean scenarios;
 
     @Option(names = "--trace", description = "prints the trace")

@@ -80,7 +80,8 @@ public final class LivenessChecker {
         if (hasRecovered(at))
             onViolation.accept("LEADER_STAYS new leader, but no fault since " + faultFreeSinceNanos());
         if (hasMajorityRecovered(at))
-            onViolation.accept("LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
+            onViolation.accept(
+                    "LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
     }
 
     /** Checks that a call without a definite outcome is justified by a recent fault. */
@@ -92,7 +93,8 @@ public final class LivenessChecker {
         if (!majority.contains(host)) return;
         lastFailedCallNanos = Math.max(lastFailedCallNanos, callNanos);
         if (hasMajorityRecovered(callNanos))
-            onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", but the majority is healthy since " + majorityFaultFreeSinceNanos());
+            onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", but the majority is healthy since "
+                    + majorityFaultFreeSinceNanos());
     }
 
     private boolean hasRecovered(long atNanos) {

@@ -196,9 +196,9 @@ public final class PermissionClient {
                 boolean denied =
                         result instanceof CallResult.Failure failure && failure.error() == EtcdError.PERMISSION_DENIED;
                 if (settled && before == changes && (permitted ? denied : served)) {
-                    onViolation.accept(
-                            "PERMISSIONS " + user + (permitted ? " has permission, but was denied" : " has no permission, but was served")
-                                    + " at " + host.name() + ", called at " + startNanos);
+                    onViolation.accept("PERMISSIONS " + user
+                            + (permitted ? " has permission, but was denied" : " has no permission, but was served")
+                            + " at " + host.name() + ", called at " + startNanos);
                 }
                 scheduleUserRequest();
             });

@@ -113,7 +113,8 @@ final class WatchConnection implements WatchResponseSink {
         if (serving == null || host.mayHaveFailedOnDisk(error.text())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused())
-                onViolation.accept("WATCH_STAYS_OPEN " + host.name() + " keeps running after it failed a stream: " + error);
+                onViolation.accept(
+                        "WATCH_STAYS_OPEN " + host.name() + " keeps running after it failed a stream: " + error);
         });
     }
 

@@ -43,15 +43,13 @@ public final class WatchWorkload {
             var watches = randomWatches(1 + random.nextInt(MAX_WATCHES_PER_STREAM));
             if (withLog) watches.set(0, log);
             long maxReadNanos = withLog || random.nextInt(3) > 0 ? 0 : SLOW_NANOS;
-            clients.add(
-                    new WatchClient("w" + i, watches, maxReadNanos, hosts, queue, random.split(), onViolation));
+            clients.add(new WatchClient("w" + i, watches, maxReadNanos, hosts, queue, random.split(), onViolation));
         }
     }
 
     private List<WatchState> randomWatches(int number) {
         var watches = new ArrayList<WatchState>();
-        for (int i = 0; i < number; i++)
-            watches.add(new WatchState(randomFilter(), randomStartRevision(), recorder));
+        for (int i = 0; i < number; i++) watches.add(new WatchState(randomFilter(), randomStartRevision(), recorder));
         return watches;
     }
 

@@ -252,9 +252,8 @@ public final class Nemesis {
 
     /** Cuts the power of all hosts; counts if at least one has lost data. */
     private boolean powerOffAll() {
-        long withLostData = hosts.stream()
-                .filter(host -> host.stop(ExitCause.POWER_LOST))
-                .count();
+        long withLostData =
+                hosts.stream().filter(host -> host.stop(ExitCause.POWER_LOST)).count();
         clusterWideLosses += withLostData;
         return withLostData > 0;
     }

@@ -13,8 +13,7 @@ final class MajorityScenarios {
         return List.of(
                 lastingLeaderFault("deaf-leader", "the leader can send but not receive", Kind.ISOLATE_INBOUND),
                 lastingLeaderFault("mute-leader", "the leader can receive but not send", Kind.ISOLATE_OUTBOUND),
-                lastingLeaderFault(
-                        "lost-link", "the leader is disconnected from one follower", Kind.DISCONNECT_PAIR),
+                lastingLeaderFault("lost-link", "the leader is disconnected from one follower", Kind.DISCONNECT_PAIR),
                 lastingLeaderFault("no-calls", "clients cannot reach the leader", Kind.DROP_CLIENT_CALLS));
     }
 

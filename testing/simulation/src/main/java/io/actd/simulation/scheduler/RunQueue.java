@@ -126,7 +126,8 @@ public final class RunQueue {
 
     private void add(Task task) {
         if (Thread.currentThread() != thread) {
-            foreignThreadError = new IllegalStateException("task submitted from another thread: " + Thread.currentThread());
+            foreignThreadError =
+                    new IllegalStateException("task submitted from another thread: " + Thread.currentThread());
             throw foreignThreadError;
         }
         task.order = added++;

@@ -142,7 +142,8 @@ public final class Soak implements Callable<Integer> {
                 .filter(plan -> Simulation.run(plan).violations().stream()
                         .anyMatch(violation -> !violation.startsWith("LIVENESS")))
                 .findFirst();
-        found.ifPresent(plan -> System.out.println("control: " + plan.command() + " violates an invariant, as expected"));
+        found.ifPresent(
+                plan -> System.out.println("control: " + plan.command() + " violates an invariant, as expected"));
         return found.isPresent();
     }
 

@@ -49,7 +49,8 @@ class FileBackendTest {
             for (int bit = 0; bit < Byte.SIZE; bit++) {
                 disk.flipBit(STORE.resolve("records"), position, bit);
                 var failure = assertThrows(UncheckedIOException.class, () -> FileBackend.open(STORE, disk));
-                assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot open " + STORE + "/records: corrupt"));
+                assertTrue(
+                        String.valueOf(failure.getMessage()).startsWith("cannot open " + STORE + "/records: corrupt"));
                 disk.flipBit(STORE.resolve("records"), position, bit);
             }
         }

@@ -48,8 +48,8 @@ class MutantTest {
         assertEquals("D1", mutant.reference());
         assertEquals("One becomes two.", mutant.description());
         assertEquals(5, mutant.members());
-assertEquals(Mutant.Environment.RAFT_CORE, mutant.environment());
-assertEquals("D16", mutant.scenario());
+        assertEquals(Mutant.Environment.RAFT_CORE, mutant.environment());
+        assertEquals("D16", mutant.scenario());
         assertEquals(1, mutant.hunks().size());
     }
 

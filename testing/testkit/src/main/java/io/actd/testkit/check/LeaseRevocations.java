@@ -17,7 +17,8 @@ final class LeaseRevocations {
     private final Map<ByteString, KeyValue> last = new HashMap<>(); // the final key-values
     private final Map<Long, List<KeyValue>> attached = new HashMap<>(); // all key-values ever, by lease
     private final Map<Long, Long> revokedNanos = new HashMap<>(); // when a revocation succeeded, by lease
-    private final NavigableMap<Long, Long> firstSeen = new TreeMap<>(); // when each revision, or a later one, was first seen
+    private final NavigableMap<Long, Long> firstSeen =
+            new TreeMap<>(); // when each revision, or a later one, was first seen
 
     LeaseRevocations(History history) {
         for (Event event : history.log()) add(event);
@@ -76,8 +77,8 @@ final class LeaseRevocations {
         boolean gone = goneNanos(lease) != LeaseHistory.NEVER;
         long revision = deleteRevision(lease);
         return attached.getOrDefault(lease.id(), List.of()).stream()
-                .filter(keyValue -> keyValue.getModRevision() > revision
-                        || (gone && keyValue.equals(last.get(keyValue.getKey()))))
+                .filter(keyValue ->
+                        keyValue.getModRevision() > revision || (gone && keyValue.equals(last.get(keyValue.getKey()))))
                 .toList();
     }
 }

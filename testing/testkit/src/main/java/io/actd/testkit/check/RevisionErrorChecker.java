@@ -47,7 +47,8 @@ final class RevisionErrorChecker {
         if (operation.isSerializable()) return;
         long newest = revisions(operation.request()).max().orElse(0);
         long complete = Math.max(1, completed.before(operation.callNanos())); // the empty store is at 1
-        if (newest <= complete) report(Rule.NOT_STALE, "rejected as future although complete up to " + complete + ": " + operation);
+        if (newest <= complete)
+            report(Rule.NOT_STALE, "rejected as future although complete up to " + complete + ": " + operation);
     }
 
     /** A range is rejected below the compacted revision, a compaction also at that revision. */

@@ -123,10 +123,7 @@ final class WatchChecker {
     }
 
     private void checkAtomic(WatchResponse response) {
-        long last = response
-                .getEvents(response.getEventsCount() - 1)
-                .getKv()
-                .getModRevision();
+        long last = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
         next = last + 1;
         if (seen < expected.size() && expected.get(seen).event().getKv().getModRevision() == last) {
             report(Rule.WATCH_ATOMIC, "revision " + last + " is split: " + expected.get(seen) + " is missing");

@@ -107,7 +107,8 @@ public final class WindowedLinearizabilityChecker {
         long latestCall = Long.MIN_VALUE;
         for (List<Operation> window : all) {
             for (Operation operation : window) {
-                if (operation.returnNanos() < latestCall) failures.add("returned before a call of an earlier window began: " + operation);
+                if (operation.returnNanos() < latestCall)
+                    failures.add("returned before a call of an earlier window began: " + operation);
             }
             for (Operation operation : window) latestCall = Math.max(latestCall, operation.callNanos());
         }
