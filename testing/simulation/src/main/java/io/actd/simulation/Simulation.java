@@ -267,13 +267,7 @@ public final class Simulation {
                 .toList();
         for (var self : all) {
             var host = new Host(
-                    self.getName(),
-                    MemberSettings.of(plan, self, initial),
-                    network,
-                    queue,
-                    random.split(),
-                    hostListener,
-                    hosts);
+                    MemberSettings.of(plan, self, initial), network, queue, random.split(), hostListener, hosts);
             switch (plan.injectedBug()) {
                 case NONE -> {}
                 case LYING_DISKS -> host.disk().ignoreSync();

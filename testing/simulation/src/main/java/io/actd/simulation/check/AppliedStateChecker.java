@@ -41,6 +41,7 @@ public final class AppliedStateChecker {
     private final Map<Long, Observation<Integer>> changes = new HashMap<>(); // by revision
     private final Map<Host, Progress> last = new HashMap<>();
 
+    /** Creates a checker that reports each divergence among {@code hosts} to {@code onViolation}. */
     public AppliedStateChecker(List<Host> hosts, Consumer<String> onViolation) {
         this.hosts = hosts;
         this.onViolation = onViolation;

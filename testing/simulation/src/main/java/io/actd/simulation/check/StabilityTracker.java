@@ -9,6 +9,7 @@ public final class StabilityTracker {
     private long since;
     private long faultFreeSince;
 
+    /** Creates a tracker; {@code now} supplies the virtual time in nanoseconds. */
     public StabilityTracker(LongSupplier now) {
         this.now = now;
     }

@@ -36,6 +36,7 @@ public final class KvClient {
     private boolean inFlight;
     private boolean stopped;
 
+    /** Creates a stopped client that calls any of {@code hosts}; its id makes its values unique. */
     public KvClient(
             int clientId,
             List<Host> hosts,

@@ -56,6 +56,7 @@ public final class PermissionClient {
     private boolean stopped;
     private int values;
 
+    /** Creates a stopped client that reports wrong authorization decisions to {@code onViolation}. */
     public PermissionClient(
             int clientId,
             List<Host> hosts,

@@ -20,6 +20,7 @@ public final class Prober {
     private int attempts;
     private boolean succeeded;
 
+    /** Creates a stopped prober; each attempt appends its number to the value of {@code put}. */
     public Prober(int number, Host host, PutRequest put, Recorder recorder, RunQueue queue, SplittableRandom random) {
         this.number = number;
         this.host = host;

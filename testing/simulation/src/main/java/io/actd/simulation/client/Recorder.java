@@ -29,6 +29,7 @@ public final class Recorder {
     private final Set<Long> expirableLeases = new HashSet<>();
     private long succeeded;
 
+    /** Creates a recorder that uses the clock and the trace of {@code queue}. */
     public Recorder(RunQueue queue) {
         this.queue = queue;
     }

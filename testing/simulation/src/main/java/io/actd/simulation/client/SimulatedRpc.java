@@ -57,18 +57,18 @@ public final class SimulatedRpc {
         }
 
         void arrive(Message request) {
-            if (!host.acceptCall()) return;
+            if (!host.clientPort().acceptCall()) return;
             var api = host.api();
             var process = host.process();
             if (api == null || process == null) {
                 respond(CallResult.NotSent.INSTANCE);
                 return;
             }
-            host.addExitHook(onConnectionLost);
+            host.clientPort().connect(onConnectionLost);
             process.submit(
                     "api",
                     () -> SimulatedApi.serve(api, request, outcome -> {
-                        host.removeExitHook(onConnectionLost);
+                        host.clientPort().disconnect(onConnectionLost);
                         respond(
                                 switch (outcome) {
                                     case Outcome.Success success -> new CallResult.Success(success.response());

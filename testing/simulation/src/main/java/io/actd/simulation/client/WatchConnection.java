@@ -66,7 +66,7 @@ final class WatchConnection implements WatchResponseSink {
             return;
         }
         server = serving;
-        host.addExitHook(onServerExit);
+        host.clientPort().connect(onServerExit);
         var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
         opened.thenAccept(ref -> {
             stream = ref;
@@ -130,7 +130,7 @@ final class WatchConnection implements WatchResponseSink {
 
     void close() {
         closed = true;
-        host.removeExitHook(onServerExit);
+        host.clientPort().disconnect(onServerExit);
         enqueue(WatchStream.Closed.INSTANCE);
     }
 }

@@ -27,21 +27,12 @@ final class BootstrappingProcess {
     private static final long QUERY_INTERVAL_NANOS = 100_000_000L;
     private static final long ROUND_TRIP_NANOS = 1_000_000L;
 
-    /** The other hosts, and the links to them. */
-    interface Peers {
-        List<Host> all();
-
-        boolean canReach(Host from, Host to);
-    }
-
     private final Host self;
     private final MemberConfig flags;
     private final VirtualProcess process;
     private final Peers peers;
     private final DiskIdentity disk;
-    private final boolean ignoresDiskIdentity;
     private final BootstrapProtocol protocol;
-    private final Runnable resetDisk;
     private final BiConsumer<MemberConfig, Incarnation> onBootstrapped;
     private final Set<Host> pendingQueries = new HashSet<>();
     /** The id of the member that this disk is to replace; 0 until that is known. */
@@ -49,28 +40,17 @@ final class BootstrappingProcess {
 
     private boolean done;
 
-    /**
-     * @param flags the command-line configuration, with its id in the initial cluster
-     * @param ignoresDiskIdentity whether it keeps its member id on a new disk, instead of asking to be replaced
-     * @param resetDisk called if the member must start over with an empty disk
-     * @param onBootstrapped receives, once, the member's configuration and the cluster incarnation
-     */
+    /** @param onBootstrapped receives, once, the member's configuration and the cluster incarnation */
     BootstrappingProcess(
-            Host self,
-            MemberConfig flags,
-            VirtualProcess process,
             Peers peers,
+            VirtualProcess process,
             DiskIdentity disk,
-            boolean ignoresDiskIdentity,
-            Runnable resetDisk,
             BiConsumer<MemberConfig, Incarnation> onBootstrapped) {
-        this.self = self;
-        this.flags = flags;
+        this.self = peers.self();
+        this.flags = self.flags();
         this.process = process;
         this.peers = peers;
         this.disk = disk;
-        this.ignoresDiskIdentity = ignoresDiskIdentity;
-        this.resetDisk = resetDisk;
         this.onBootstrapped = onBootstrapped;
         var initialMemberIds =
                 flags.initialMembers().stream().map(Member::getID).collect(Collectors.toSet());
@@ -94,7 +74,7 @@ final class BootstrappingProcess {
             onBootstrapped.accept(flags, protocol.incarnation(1));
         }
         if (done) return;
-        for (var peer : peers.all()) if (peer != self && pendingQueries.add(peer)) query(peer);
+        for (var peer : peers.all()) if (pendingQueries.add(peer)) query(peer);
         process.after(QUERY_INTERVAL_NANOS, "ask", this::query);
     }
 
@@ -104,12 +84,7 @@ final class BootstrappingProcess {
         long replacement = replacedMemberId == 0 ? 0 : disk.disk();
         process.after(ROUND_TRIP_NANOS, "asked", () -> {
             pendingQueries.remove(peer);
-            var peerProcess = peer.process();
-            if (peerProcess == null
-                    || peerProcess.isPaused()
-                    || !peers.canReach(self, peer)
-                    || !peers.canReach(peer, self)) return;
-            onResponse(round, peer.describe(memberId, replacement));
+            if (peers.isReachable(peer)) onResponse(round, peer.describe(memberId, replacement));
         });
     }
 
@@ -133,18 +108,47 @@ final class BootstrappingProcess {
                 .filter(member -> member.getPeerURLsList().equals(urls))
                 .findFirst();
         if (registered.isEmpty()) return;
-        var standing = running.diskStatus(registered.get(), disk.disk());
-        switch (ignoresDiskIdentity && standing == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : standing) {
+        var status = running.diskStatus(registered.get(), disk.disk());
+        switch (self.ignoresDiskIdentity() && status == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : status) {
             case REGISTERED, FIRST -> {
                 done = true;
-                var config = Host.joining(flags, registered.get().getID(), running.members());
+                var config = joining(flags, registered.get().getID(), running.members());
                 onBootstrapped.accept(config, running.incarnation());
             }
             case AWAITING_REGISTRATION, MISMATCH -> {
                 done = described.replacementRemoved();
                 replacedMemberId = registered.get().getID();
-                if (done) resetDisk.run();
+                if (done) self.discardData();
             }
         }
+    }
+
+    /** Returns the configuration with which a member joins a cluster of these members under this id. */
+    static MemberConfig joining(MemberConfig before, long id, List<Member> members) {
+        return new MemberConfig(
+                before.self().toBuilder().setID(id).build(),
+                before.clusterId(),
+                MemberConfig.Start.JOIN,
+                members,
+                before.dataDir(),
+                before.walDir(),
+                before.maxWals(),
+                before.heartbeat(),
+                before.electionTimeout(),
+                before.preVote(),
+                before.initialTickAdvance(),
+                before.snapshotCount(),
+                before.catchupEntries(),
+                before.quotaBytes(),
+                before.diskReserveBytes(),
+                before.maxRequestBytes(),
+                before.watchProgressInterval(),
+                before.leaseCheckpointInterval(),
+                before.compactionBatchLimit(),
+                before.compactionPause(),
+                before.autoCompaction(),
+                before.reconfiguration(),
+                before.serverVersion(),
+                before.corruptionChecks());
     }
 }

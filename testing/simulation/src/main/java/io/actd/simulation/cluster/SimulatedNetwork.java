@@ -53,6 +53,7 @@ public final class SimulatedNetwork {
     private long delivered;
     private long lost;
 
+    /** Creates a network without faults. */
     public SimulatedNetwork(RunQueue queue, SplittableRandom random, MessageObserver observer) {
         this.queue = queue;
         this.random = random;

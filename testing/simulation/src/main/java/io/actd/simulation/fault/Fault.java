@@ -12,6 +12,7 @@ import java.util.Set;
  * @param argument its strength; the meaning depends on the kind
  */
 public record Fault(long atNanos, Kind kind, int host, long durationNanos, int argument) {
+    /** The value of {@link #host} for whichever host is leader when the fault starts. */
     public static final int LEADER = -1;
 
     private static final Set<Kind> NEEDS_PEERS = EnumSet.range(Kind.ISOLATE, Kind.MOVE_LEADER);

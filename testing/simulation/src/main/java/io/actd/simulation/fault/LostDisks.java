@@ -22,6 +22,7 @@ public final class LostDisks {
     private final StabilityTracker stability;
     private final VirtualProcess process;
 
+    /** Creates the injector; it injects nothing while {@code changes} or {@code corruptions} is busy. */
     public LostDisks(
             List<Host> hosts,
             MemberChanges changes,

@@ -31,6 +31,7 @@ public final class MemberChanges {
     private long nextId = FIRST_NEW_ID;
     private boolean busy;
 
+    /** Creates an idle operator; {@code stability} treats each change as a fault. */
     public MemberChanges(List<Host> hosts, RunQueue queue, SplittableRandom random, StabilityTracker stability) {
         this.hosts = hosts;
         this.random = random;

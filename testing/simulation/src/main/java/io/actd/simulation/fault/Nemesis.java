@@ -128,7 +128,7 @@ public final class Nemesis {
     }
 
     private void undoAll() {
-        hosts.forEach(Host::disarm);
+        hosts.forEach(host -> host.crashes().disarm());
         var all = List.copyOf(toUndo);
         toUndo.clear();
         all.forEach(Runnable::run);
@@ -293,13 +293,13 @@ public final class Nemesis {
     /** Counts when the process has crashed at that operation. */
     private boolean crashInFirstStart(Host host, Fault fault) {
         var cause = fault.argument() % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
-        host.crashInFirstStart(fault.argument(), cause, () -> count(fault));
+        host.crashes().atDiskOperation(fault.argument(), cause, () -> count(fault));
         return false;
     }
 
     /** Causes several power losses during writes, because not every one leaves a torn WAL. */
     private void tearWrites(Host host, Fault fault, int times) {
-        host.crashAt(TORN_WRITE_FAILPOINT, ExitCause.POWER_LOST, () -> {
+        host.crashes().atFailpoint(TORN_WRITE_FAILPOINT, ExitCause.POWER_LOST, () -> {
             crashes.merge(TORN_WRITE_FAILPOINT, 1, Integer::sum);
             count(fault);
             if (times > 1) tearWrites(host, fault, times - 1);
@@ -307,7 +307,7 @@ public final class Nemesis {
     }
 
     private void crashAt(Host host, String failpoint, ExitCause cause, Fault fault) {
-        host.crashAt(failpoint, cause, () -> {
+        host.crashes().atFailpoint(failpoint, cause, () -> {
             crashes.merge(failpoint, 1, Integer::sum);
             count(fault);
         });
@@ -331,8 +331,9 @@ public final class Nemesis {
     }
 
     private boolean dropCalls(Host host, Fault fault) {
-        host.dropClientCalls(true);
-        return undoAfter(fault, host::droppedCalls, () -> host.dropClientCalls(false));
+        host.clientPort().setDropping(true);
+        return undoAfter(
+                fault, host.clientPort()::droppedCalls, () -> host.clientPort().setDropping(false));
     }
 
     private boolean slowDisk(Host host, Fault fault) {
@@ -360,12 +361,12 @@ public final class Nemesis {
     }
 
     private static boolean jumpClock(Host host, int seconds) {
-        host.jumpWallClock(seconds * 1000L);
+        host.clock().jump(seconds * 1000L);
         return host.isRunning() && seconds != 0;
     }
 
     private static boolean driftClock(Host host, int perMille) {
-        host.setClockRate(1 + perMille / 1000.0);
+        host.clock().setRate(1 + perMille / 1000.0);
         return host.stop(ExitCause.KILLED);
     }
 
@@ -380,8 +381,8 @@ public final class Nemesis {
         return undoAfter(fault, lost, () -> links.forEach(network::reconnect));
     }
 
-    private boolean degradeNetwork(Fault fault, Host affected, NetworkFaults degradeNetwork) {
-        var window = network.addFaults(degradeNetwork, AffectedLinks.of(fault).links(affected, hosts));
+    private boolean degradeNetwork(Fault fault, Host affected, NetworkFaults faults) {
+        var window = network.addFaults(faults, AffectedLinks.of(fault).links(affected, hosts));
         return undoAfter(fault, window::hits, () -> network.removeFaults(window));
     }
 

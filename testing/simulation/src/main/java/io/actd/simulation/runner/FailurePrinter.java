@@ -12,6 +12,7 @@ public final class FailurePrinter implements Consumer<Failure> {
     private final int maxRuns;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
+    /** Creates a printer that spends at most 200 simulations on shrinking. */
     public FailurePrinter(Consumer<String> lines) {
         this(lines, MAX_RUNS);
     }

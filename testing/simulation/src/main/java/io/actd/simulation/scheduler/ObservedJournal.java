@@ -40,6 +40,7 @@ public final class ObservedJournal implements EventAdapter {
 
     private final Listener listener;
 
+    /** Called by Pekko; the system must have been created by {@link SimulatedSystem}. */
     public ObservedJournal(ExtendedActorSystem system) {
         this.listener = system.settings()
                 .setup()

@@ -53,6 +53,7 @@ public final class RunQueue {
     private int cancelled;
     private long schedulingDelayNanos;
 
+    /** Creates an empty queue at time 0, which only the calling thread may use. */
     public RunQueue(SplittableRandom random, Trace trace) {
         this.random = random;
         this.trace = trace;

@@ -16,6 +16,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class RunQueueConfigurator extends MessageDispatcherConfigurator {
     private final MessageDispatcher dispatcher;
 
+    /** Called by Pekko; the system's scheduler must be a {@link VirtualScheduler}. */
     public RunQueueConfigurator(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
         this.dispatcher =

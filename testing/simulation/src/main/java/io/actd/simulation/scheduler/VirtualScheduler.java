@@ -15,6 +15,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class VirtualScheduler extends AbstractScheduler implements Closeable {
     private final VirtualProcess process = VirtualProcess.starting();
 
+    /** Called by Pekko within {@link VirtualProcess#start}; the arguments are not needed. */
     public VirtualScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {}
 
     VirtualProcess process() {

@@ -52,7 +52,7 @@ class ScenariosTest {
     @Test
     void trackRecordEntry_isSimulatedOrExplained() throws IOException {
         var record = Files.readString(Path.of("../../docs/design/track-record.md"));
-        var table = record.substring(record.indexOf("| scenario | shown by |"), record.indexOf("## The museum"));
+        var table = record.substring(record.indexOf("| scenario | ")).split("(?m)^## ", 2)[0];
         var simulated = Scenarios.names().stream()
                 .filter(name -> name.matches("[A-Z]\\d+"))
                 .collect(Collectors.toSet());

@@ -1,11 +1,13 @@
 package io.actd.simulation.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +51,11 @@ class SoakReportTest {
         Files.copy(Path.of("../../docs/design/test-results.md"), project.resolve("docs/design/test-results.md"));
         var before = page();
         new SoakReport(project).add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 1L), "none");
+        assertNotEquals(rows(before), rows(page()));
         assertEquals(before.lines().count(), page().lines().count());
+    }
+
+    private static List<String> rows(String page) {
+        return page.lines().filter(line -> line.startsWith("| runs |")).toList();
     }
 }

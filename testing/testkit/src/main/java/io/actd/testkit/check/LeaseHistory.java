@@ -23,6 +23,7 @@ public record LeaseHistory(
         long lastAttemptNanos,
         long notFoundNanos,
         long deletedNanos) {
+    /** The time of something that was not observed. */
     public static final long NEVER = Long.MAX_VALUE;
 
     public LeaseHistory {

@@ -1,0 +1,50 @@
+package io.actd.simulation.cluster;
+
+import io.actd.persistence.environment.Clock;
+import io.actd.simulation.scheduler.VirtualProcess;
+import java.time.Duration;
+
+/** The clock of one host. It can drift, and its wall-clock time can jump. */
+public final class HostClock {
+    /** 2026-01-01, for ids and log lines. */
+    private static final long EPOCH_MILLIS = 1_767_225_600_000L;
+
+    private double rate = 1;
+    private long offsetMillis;
+
+    HostClock() {}
+
+    /** Sets the rate for processes that start from now on; 1 is exact. */
+    public void setRate(double rate) {
+        this.rate = rate;
+    }
+
+    double rate() {
+        return rate;
+    }
+
+    /** Moves the wall clock; the monotonic clock is not affected. */
+    public void jump(long millis) {
+        offsetMillis += millis;
+    }
+
+    /** Returns the view of this clock for one process. */
+    Clock of(VirtualProcess process) {
+        return new Clock() {
+            @Override
+            public long nanoTime() {
+                return process.nanoTime();
+            }
+
+            @Override
+            public long epochMillis() {
+                return EPOCH_MILLIS + process.nanoTime() / 1_000_000 + offsetMillis;
+            }
+
+            @Override
+            public void schedule(Duration delay, Runnable task) {
+                process.after(delay.toNanos(), "alarm", task);
+            }
+        };
+    }
+}

@@ -1,0 +1,194 @@
+package io.actd.simulation.cluster;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.JoinMessage;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
+import io.actd.actors.member.Member;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.StorageSettings;
+import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.wal.CorruptWalException;
+import io.actd.persistence.wal.Wal;
+import io.actd.simulation.scheduler.ObservedJournal;
+import io.actd.simulation.scheduler.SimulatedSystem;
+import io.actd.simulation.scheduler.VirtualProcess;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import scala.concurrent.ExecutionContext;
+
+/**
+ * One run of a member, from the start of its process to its exit. It does what {@code node} does in production: it
+ * bootstraps or joins if there is no WAL, starts the actor system, and notices when the member was replaced.
+ */
+final class MemberInstance {
+    private static final long WAL_SEGMENT_BYTES = 32 << 10;
+
+    private static final StorageSettings STORAGE = new StorageSettings(
+            (directory, environment) -> SplitBackend.open(
+                    directory, path -> FileBackend.open(path, environment.disk()), environment.failpoints()),
+            WAL_SEGMENT_BYTES);
+
+    /** Roughly what a typical entry counts against the memory budget. */
+    private static final long ENTRY_BYTES = 150;
+
+    /** How often a member without a leader asks its peers whether it was replaced. */
+    private static final long REPLACEMENT_POLL_NANOS = 3_000_000_000L;
+
+    private final Host host;
+    private final Peers peers;
+    private final VirtualProcess process;
+    private final Environment environment;
+    private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
+    private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
+
+    /** Null if the process started with a WAL. */
+    private @Nullable BootstrappingProcess bootstrap;
+
+    MemberInstance(Host host, Peers peers, VirtualProcess process, FaultyDisk disk, SplittableRandom random) {
+        this.host = host;
+        this.peers = peers;
+        this.process = process;
+        // Keeps only a short log in memory, so that lagging peers often need entries from disk.
+        var memory = MemoryBudgets.ofHeap(1 << 30)
+                .withLimit(Budget.LOG, host.config().catchupEntries() * ENTRY_BYTES / 2);
+        this.environment =
+                new Environment(host.clock().of(process), disk.of(process), random, new Failpoints(), memory);
+    }
+
+    VirtualProcess process() {
+        return process;
+    }
+
+    Failpoints failpoints() {
+        return environment.failpoints();
+    }
+
+    /** Returns whether the member has opened its WAL and its store. */
+    boolean hasOpenedFiles() {
+        return opened.isDone();
+    }
+
+    /** Returns the member's API; null while it is not serving. */
+    @Nullable
+    MemberApi api() {
+        return ready.isDone() && !ready.isCompletedExceptionally() ? ready.join() : null;
+    }
+
+    /** Returns why the member failed; null if it has not. */
+    @Nullable
+    Throwable failure() {
+        if (ready.isCompletedExceptionally()) return ready.exceptionNow();
+        return ready.isDone() ? ready.join().failure() : null;
+    }
+
+    /** Serves a peer's query; {@code replacement} is the new disk of a member that lost its disk, or 0. */
+    DescribeResponse describe(long memberId, long replacement) {
+        var member = opened.getNow(null);
+        if (member == null) return bootstrap == null ? JoinMessage.NotReady.INSTANCE : bootstrap.response();
+        if (replacement != 0) process.submit("api", () -> ClusterDirectory.registerDisk(member, memberId, replacement));
+        return ClusterDirectory.response(member, api(), memberId, replacement, 0);
+    }
+
+    void start() {
+        process.submit("start", () -> exitOnFailure(this::bootstrapOrRestart));
+    }
+
+    /** Starts the member at an address that its peers do not know. The host is not notified of anything. */
+    void startAsClone() {
+        process.submit("start", () -> {
+            var dependencies =
+                    new MemberDependencies(environment, STORAGE, peers.network().sendOnly(process), MemberMetrics.NONE);
+            SimulatedSystem.create(
+                    process, Member.create(configFromWal(), dependencies, api -> {}, ready), ObservedJournal.NO_OP);
+        });
+    }
+
+    private void bootstrapOrRestart() {
+        var walDir = host.flags().walDir();
+        if (Wal.exists(environment.disk(), walDir)) {
+            run(configFromWal());
+            return;
+        }
+        var identity = DiskIdentity.of(environment, walDir);
+        bootstrap = new BootstrappingProcess(
+                peers,
+                process,
+                identity,
+                (config, incarnation) -> exitOnFailure(() -> {
+                    identity.withIncarnation(incarnation, environment, walDir);
+                    run(config);
+                }));
+        bootstrap.query();
+    }
+
+    /** Reads the member id from the WAL. If the WAL is unreadable, the member itself will fail to start. */
+    private MemberConfig configFromWal() {
+        try {
+            long memberId =
+                    Wal.readMetadata(environment.disk(), host.flags().walDir()).memberId();
+            return BootstrappingProcess.joining(host.flags(), memberId, List.of());
+        } catch (CorruptWalException unreadable) {
+            return host.config();
+        }
+    }
+
+    /** Runs a step that precedes the actor system. */
+    private void exitOnFailure(Runnable step) {
+        try {
+            step.run();
+        } catch (CrashInjector.CrashException crash) {
+            // the host has already handled the exit
+        } catch (UncheckedIOException e) {
+            ready.completeExceptionally(e);
+            host.onMemberExit(this);
+        }
+    }
+
+    private void run(MemberConfig config) {
+        var walListener = host.onMemberStart(config);
+        if (host.mayHaveBeenReplaced()) pollForReplacement();
+        var dependencies =
+                new MemberDependencies(environment, STORAGE, peers.network().of(process), MemberMetrics.NONE);
+        var guardian = Member.create(config, dependencies, this::onOpened, ready);
+        // Runs on the thread that completes the future; the Java API would use a thread of the common pool.
+        SimulatedSystem.create(process, guardian, walListener)
+                .whenTerminated()
+                .onComplete(
+                        done -> {
+                            host.onMemberExit(this);
+                            return done;
+                        },
+                        ExecutionContext.fromExecutor(Runnable::run));
+    }
+
+    private void onOpened(MemberApi api) {
+        opened.complete(api);
+        host.disk().onFilesOpened();
+    }
+
+    private void pollForReplacement() {
+        process.after(REPLACEMENT_POLL_NANOS, "replaced?", () -> {
+            var api = opened.getNow(null);
+            boolean hasLeader = api != null && api.status().hasLeader();
+            if (!hasLeader && peers.all().stream().anyMatch(this::reportsReplacement)) host.discardData();
+            else pollForReplacement();
+        });
+    }
+
+    private boolean reportsReplacement(Host peer) {
+        return peers.isReachable(peer)
+                && peer.describe(host.memberId()) instanceof JoinMessage.Described described
+                && described.isReplaced(host.config().self().getPeerURLsList());
+    }
+}
