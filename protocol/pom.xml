@@ -42,7 +42,7 @@
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>
       </plugin>
       <plugin>
-        <!-- The generators write every file anew. As old as the contracts, they are compiled only if those have changed. -->
+        <!-- The generators rewrite every file. Backdating the files to the .proto sources avoids recompiling them when nothing has changed. -->
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>

@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>actd-raft</artifactId>
   <name>actd raft</name>
-  <description>The rules of Raft: event in, effects out. JDK only.</description>
+  <description>The Raft core: events in, effects out. JDK only.</description>
   <dependencies>
   </dependencies>
 </project>

@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Every refusal a client can meet, with the exact text and gRPC code of etcd (spec errors.md). Clients recognise a
- * refusal by its text and decide about retrying by its code (spec E0.1), so both are contract.
+ * Every error that a client can receive, with etcd's exact text and gRPC code (spec errors.md). Clients identify an
+ * error by its text and decide whether to retry by its code (spec E0.1), so both are part of the API contract.
  */
 public enum EtcdError {
     // request validation
@@ -35,7 +35,7 @@ public enum EtcdError {
     LEASE_NOT_FOUND(19, 5, "etcdserver: requested lease not found"),
     LEASE_EXISTS(20, 9, "etcdserver: lease already exists"),
     LEASE_TTL_TOO_LARGE(21, 11, "etcdserver: too large lease TTL"),
-    /** Only in actd: the response would not fit into the memory of the member. */
+    /** Only in actd: the response would not fit into the member's memory. */
     LEASE_LIST_TOO_LARGE(110, 8, "etcdserver: too many leases or lease keys for one response"),
     NOT_PRIMARY_LESSOR(22, 2, "not a primary lessor"),
     TIMEOUT_WAITING_APPLIED(23, 14, "etcdserver: request timed out, waiting for the applied index took too long"),
@@ -92,7 +92,7 @@ public enum EtcdError {
     BAD_TRANSFEREE(60, 9, "etcdserver: bad leader transferee"),
     TOO_MANY_REQUESTS(61, 2, "etcdserver: too many requests"),
     PROPOSAL_DROPPED(62, 2, "raft proposal dropped"),
-    /** Only in actd: members of etcd go on serving corrupt data. Clients try another member. */
+    /** Only in actd: etcd members keep serving corrupt data. Clients try another member. */
     STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt, it is being replaced"),
     /** Only in actd, and the only error after which the request has certainly taken effect. Clients do not retry its code. */
     RESPONSE_DROPPED(90, 8, "etcdserver: the write was applied, but its response could not be sent"),
@@ -130,12 +130,12 @@ public enum EtcdError {
         this.text = text;
     }
 
-    /** The refusal of that number; {@link #NOT_CAPABLE} if this version does not know it. */
+    /** Returns the error with this {@link #number()}, or {@link #NOT_CAPABLE} if this version does not know it. */
     public static EtcdError of(int number) {
         return BY_NUMBER.getOrDefault(number, NOT_CAPABLE);
     }
 
-    /** The number by which members name this refusal to each other: 1 or more, and never reused for another refusal. */
+    /** Identifies this error in peer messages: 1 or more, and never reused. */
     public int number() {
         return number;
     }
@@ -145,7 +145,7 @@ public enum EtcdError {
         return code;
     }
 
-    /** The message as clients compare it. */
+    /** The error message, which clients compare literally. */
     public String text() {
         return text;
     }

@@ -1,46 +1,46 @@
 package io.actd.protocol;
 
 /**
- * Behaviour that the members of a cluster begin only when all of them know it: a new kind of replicated command, another effect
- * of a known one, a new message between members. So a cluster works while it is upgraded member by member.
+ * Behavior that a cluster enables only when all members support it: a new kind of replicated command, a changed effect
+ * of an existing one, or a new peer message. This keeps the cluster working during a rolling upgrade.
  *
- * <p>Each row is one level of the cluster's {@link ServerVersion}. A new one is added at the end; none is moved or removed,
- * because members and logs speak of them by their place. When every member knows a feature, the leader raises the cluster's
- * version through the log, and from that entry on {@code MembershipView.allows} is true, on all members and for good.
+ * <p>Each constant is one level of the cluster's {@link ServerVersion}. Add new constants at the end and never move or
+ * remove one, because peers and logs identify them by position. When every member supports a feature, the leader raises
+ * the cluster version through the log. From that entry on, {@code MembershipView.allows} is permanently true on all
+ * members.
  */
 public enum Feature {
-    /** The log alone says how long a lease lives and how many learners there may be, not the flags of each member. */
+    /** Lease TTLs and the learner limit come from the log entry, not from each member's flags. */
     LIMITS_IN_LOG("0.1.0"),
     /** A member whose disk was lost is replaced by one entry, which binds its new id to the new disk. */
     LOST_DISKS_REPLACED("0.1.0"),
     /** Users, roles and permissions. */
     USERS("0.1.0"),
-    /** Members tell each other the hashes of their stores, and give theirs to one whose store is corrupt. */
+    /** Members compare store hashes and send a snapshot to a member whose store is corrupt. */
     STORES_COMPARED("0.1.0"),
-    /** A leader recognizes a proposal that another member passed on before and says again. */
+    /** The leader deduplicates proposals that a follower resends. */
     PROPOSALS_REPEATED("0.1.0"),
-    /** An expiry or a checkpoint names the grant that it is for, and does not affect a later lease with the same ID. */
+    /** An expiry or a checkpoint identifies its grant, so it does not affect a later lease with the same ID. */
     LEASE_GRANT_IDS("0.1.0");
 
     private final String since;
 
-    /** @param since the release that has it first */
     Feature(String since) {
         this.since = since;
     }
 
-    /** From 1 on. */
+    /** This feature's level in {@link ServerVersion}, starting at 1. */
     @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
     public int level() {
         return ordinal() + 1;
     }
 
-    /** The release that has it first, e.g. {@code 0.1.0}. */
+    /** The first release that has this feature, e.g. {@code 0.1.0}. */
     public String since() {
         return since;
     }
 
-    /** The highest level this build knows. */
+    /** The newest feature of this build. */
     static Feature latest() {
         return values()[values().length - 1];
     }

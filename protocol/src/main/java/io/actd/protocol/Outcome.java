@@ -2,18 +2,27 @@ package io.actd.protocol;
 
 import com.google.protobuf.Message;
 
-/** How a request ended: an answer, or a refusal that changed nothing. */
+/** The result of a request: a response or an error. */
 public sealed interface Outcome {
-    /** @param response complete, header included */
+    /**
+     * The request succeeded.
+     *
+     * @param response the complete response, including its header
+     */
     record Success(Message response) implements Outcome {}
 
-    /** @param error why; the request had no effect */
+    /**
+     * The request failed. It had no effect, except that it may still be applied after a timeout or a shutdown, and was
+     * applied if the error is {@link EtcdError#RESPONSE_DROPPED}.
+     */
     record Failure(EtcdError error) implements Outcome {}
 
+    /** Returns a {@link Success} with this response. */
     static Outcome success(Message response) {
         return new Success(response);
     }
 
+    /** Returns a {@link Failure} with this error. */
     static Outcome failure(EtcdError error) {
         return new Failure(error);
     }

@@ -5,17 +5,17 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * The version that a server, or a whole cluster, speaks: that of etcd without the patch level, which other members need not know
- * (spec OP-53), and how many {@link Feature features} of actd beyond it.
+ * The protocol version of a server or a cluster: the etcd version without its patch level, which peers do not need
+ * (spec OP-53), plus the level of actd's {@link Feature features}.
  *
- * @param level that of the last feature; 0 for servers that know of none
- * @param release of actd that has it first; empty at level 0
+ * @param level level of the newest supported feature; 0 if there is none
+ * @param release the first actd release with that feature; empty at level 0
  */
 public record ServerVersion(int major, int minor, int level, String release) implements Comparable<ServerVersion> {
     /** The release of etcd whose API this build serves. */
     public static final String ETCD = "3.7.1";
 
-    /** The version of a cluster while not all its members are known (spec MT-17). */
+    /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
 
     /** The version of this build. */
@@ -28,15 +28,15 @@ public record ServerVersion(int major, int minor, int level, String release) imp
             .thenComparingInt(ServerVersion::minor)
             .thenComparingInt(ServerVersion::level);
 
-    /** A version without features of actd. */
+    /** Creates a version without actd features. */
     public ServerVersion(int major, int minor) {
         this(major, minor, 0, "");
     }
 
     /**
-     * Reads {@code 3.6.0}, {@code 3.6}, or the result of {@link #toString}.
+     * Parses {@code 3.6.0}, {@code 3.6}, or the result of {@link #toString}.
      *
-     * @throws IllegalArgumentException if it is anything else
+     * @throws IllegalArgumentException for any other text
      */
     public static ServerVersion parse(String text) {
         var matcher = TEXT.matcher(text);
@@ -48,7 +48,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return new ServerVersion(major, minor, Integer.parseInt(level), Objects.requireNonNull(matcher.group(4)));
     }
 
-    /** Whether a server of this version knows that feature. */
+    /** Whether a server of this version supports the feature. */
     public boolean has(Feature feature) {
         return level >= feature.level();
     }
@@ -58,14 +58,14 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return ORDER.compare(this, other);
     }
 
-    /** As clients are told it, e.g. {@code 3.7.0}. */
+    /** The version as reported to clients, e.g. {@code 3.7.0}. */
     public String toEtcdVersion() {
         return major + "." + minor + ".0";
     }
 
     /**
-     * As members tell each other and as it is stored, e.g. {@code 3.7.0+2.actd-0.1.0}: software that knows only etcd reads it as
-     * a version of etcd.
+     * The version as sent to peers and stored, e.g. {@code 3.7.0+2.actd-0.1.0}. etcd's tools read it as a plain etcd
+     * version.
      */
     @Override
     public String toString() {

@@ -1,4 +1,4 @@
-/** The contracts that all modules share: generated messages below this package, refusals and outcomes here. */
+/** The contracts that all modules share: errors, outcomes and versions here, generated messages in the subpackages. */
 @NullMarked
 package io.actd.protocol;
 

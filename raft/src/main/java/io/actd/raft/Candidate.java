@@ -6,7 +6,9 @@ import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
 import java.util.List;
 
-/** Stands for election (§5.2): it has raised its term, voted for itself and asked the others for their votes. */
+/**
+ * The candidate role (§5.2): the member has incremented its term, voted for itself and requested votes from its peers.
+ */
 final class Candidate implements Role {
     private final RaftState state;
     private final boolean leadershipTransfer;
@@ -21,10 +23,10 @@ final class Candidate implements Role {
     }
 
     /**
-     * §5.2: begins an election. The requests and the vote for itself count only once the new term and the vote are
-     * durable: a member that forgets its vote in a crash could vote twice.
+     * Starts an election (§5.2). The requests are sent, and the self-vote counts, only once the new term and the vote
+     * are durable, because a member that loses its vote in a crash could vote twice.
      *
-     * @param leadershipTransfer the old leader asked for it (thesis §3.10)
+     * @param leadershipTransfer whether the previous leader requested this election (thesis §3.10)
      */
     static Role startElection(RaftState state, boolean leadershipTransfer) {
         state.enterTerm(state.currentTerm() + 1);
@@ -56,10 +58,10 @@ final class Candidate implements Role {
     public Role tick() {
         elapsedTicks++;
         if (elapsedTicks >= electionTimeoutTicks) {
-            return campaign(); // §5.2: a split vote; each candidate times out and starts anew
+            return campaign(); // §5.2: after a split vote, each candidate times out and starts a new election
         }
         if (state.isSelfVoteDurable()) {
-            requestMissingVotes(); // §5.1: RPCs are retried if they are not answered in a timely manner
+            requestMissingVotes(); // §5.1: RPCs without a timely response are retried
         }
         return this;
     }
@@ -84,7 +86,7 @@ final class Candidate implements Role {
             case Message.AppendEntries append -> follow(append.from()).receive(append);
             case Message.Heartbeat heartbeat -> follow(heartbeat.from()).receive(heartbeat);
             case Message.InstallSnapshot install -> follow(install.from()).receive(install);
-            // For leaders and followers, or late.
+            // Meant for a leader or a follower, or delayed.
             case Message.AppendEntriesResponse ignored -> this;
             case Message.HeartbeatResponse ignored -> this;
             case Message.TimeoutNow ignored -> this;
@@ -96,12 +98,12 @@ final class Candidate implements Role {
 
     private Role onVoteResponse(Message.RequestVoteResponse response) {
         if (response.preVote()) {
-            return this; // from the pre-vote before this election
+            return this; // belongs to the pre-vote that preceded this election
         }
         if (!response.granted() && !votes.hasVoted(response.from())) {
-            // Mostly a split vote: the voter that denies has voted for itself, and has got a denial from
-            // this member. Neither of them need wait for a silence. The pre-votes of the next round do not
-            // split, and decide between them.
+            // A denial usually means a split vote: the voter has voted for itself and was denied by this member.
+            // Neither needs to wait for a full election timeout. The next pre-vote round cannot split, so it picks one
+            // of them.
             electionTimeoutTicks = Math.min(electionTimeoutTicks, elapsedTicks + state.randomRetryTicks());
         }
         votes.record(response.from(), response.granted());

@@ -1,31 +1,32 @@
 package io.actd.raft;
 
 /**
- * Detects that a leader's own disk stands still while the disks of the others do not. A majority commits without that
- * disk (thesis §10.2.1). But leases and changes of members wait for it, since the leader decides about them alone, from
- * what it has applied.
+ * Detects that the leader's disk has stalled while its peers' disks make progress. A majority can commit without the
+ * leader's disk (thesis §10.2.1), but leases and membership changes cannot proceed, because the leader decides them
+ * from its applied state.
  *
- * <p>A committed entry that this disk lacks does not prove that the other disks work: they may have begun to write it
- * before. So an entry must be committed that came after this disk stood still.
+ * <p>A committed entry that is missing from the local disk does not prove that the peers' disks work, since they may
+ * have started writing it earlier. A stall is therefore reported only if an entry appended after the stall began is
+ * committed.
  */
 final class DiskStallDetector {
     private long durableIndex;
 
-    /** Last index of the log when the disk began to stand still. */
+    /** Last log index when the stall began. */
     private long lastIndexAtStart;
 
-    /** Last index of the log after half of the patience. */
+    /** Last log index after half of the timeout. */
     private long lastIndexHalfway;
 
     private int ticks;
 
     /**
-     * Called with each tick. Once {@code timeoutTicks} ticks have passed it answers, and begins to count anew.
+     * Call once per tick. Decides after {@code timeoutTicks} ticks without local progress, then starts counting again.
      *
-     * @param currentDurableIndex last index that is on this disk
+     * @param currentDurableIndex last index on the local disk
      * @param lastIndex last index of the log
-     * @param commitIndex the commit index
-     * @param timeoutTicks number of ticks for which the disk may stand still
+     * @param commitIndex the current commit index
+     * @param timeoutTicks ticks for which the disk may make no progress
      */
     boolean isStalled(long currentDurableIndex, long lastIndex, long commitIndex, int timeoutTicks) {
         if (currentDurableIndex != durableIndex || currentDurableIndex == lastIndex) {

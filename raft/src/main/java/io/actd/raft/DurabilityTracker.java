@@ -4,24 +4,24 @@ import io.actd.raft.invariant.Invariant;
 import java.util.ArrayDeque;
 
 /**
- * Knows what part of this member's state is on disk, and which writes are under way. So messages leave only after the
- * state that they promise.
+ * Tracks which part of this member's state is durable and which writes are in flight, so that a message is sent only
+ * after the state it depends on is on disk.
  *
- * <p>Writes become durable in the order in which they were asked for. An entry that is replaced while its write is
- * under way must not count when that write ends. This holds even if an equal entry comes back later: a crash in between
- * leaves the replacing entry on disk. So a truncation lowers the index up to which the outstanding writes count.
+ * <p>Writes become durable in request order. An entry that is overwritten while its write is in flight must not count
+ * when that write completes. This holds even if an identical entry is appended again later, because a crash in between
+ * leaves the overwriting entry on disk. A truncation therefore lowers the index up to which outstanding writes count.
  */
 final class DurabilityTracker {
     private final ArrayDeque<Write> outstanding = new ArrayDeque<>();
     private HardState hardState;
     private long index;
 
-    /** One {@link Effect.Persist} under way. */
+    /** One in-flight {@link Effect.Persist}. */
     private static final class Write {
         final EntryId last;
         final HardState hardState;
 
-        /** This write makes the present log durable up to this index. */
+        /** This write makes the current log durable up to this index. */
         long validUpToIndex;
 
         Write(EntryId last, HardState hardState) {
@@ -36,12 +36,12 @@ final class DurabilityTracker {
         this.index = index;
     }
 
-    /** The log is durable up to here. */
+    /** The highest durable log index. */
     long index() {
         return index;
     }
 
-    /** The commit index that is durable. */
+    /** The commit index in the durable hard state. */
     long commitIndex() {
         return hardState.commitIndex();
     }
@@ -51,12 +51,14 @@ final class DurabilityTracker {
         return hardState.currentTerm() == term && hardState.votedFor() == vote;
     }
 
-    /** A write is handed out: the log ends with {@code last} and the hard state is {@code state} once it is durable. */
+    /**
+     * Records a requested write. Once it is durable, the log ends at {@code last} and the hard state is {@code state}.
+     */
     void onWriteRequested(EntryId last, HardState state) {
         outstanding.addLast(new Write(last, state));
     }
 
-    /** The log was cut: what is on disk or being written from {@code fromIndex} on no longer counts. */
+    /** The log was truncated: entries from {@code fromIndex} on no longer count, whether durable or in flight. */
     void onTruncated(long fromIndex) {
         index = Math.min(index, fromIndex - 1);
         for (Write write : outstanding) {
@@ -64,15 +66,12 @@ final class DurabilityTracker {
         }
     }
 
-    /** The state machine is durable up to {@code snapshotIndex}, whatever the log holds. */
+    /** The state machine is durable up to {@code snapshotIndex}, regardless of what the log holds. */
     void advanceTo(long snapshotIndex) {
         index = Math.max(index, snapshotIndex);
     }
 
-    /**
-     * The oldest outstanding write is durable. If several were gathered, so are all up to the first one that ends with
-     * {@code last}.
-     */
+    /** Completes outstanding writes in order, up to and including the first one that ends at {@code last}. */
     void onPersisted(EntryId last) {
         while (!outstanding.isEmpty()) {
             Write write = outstanding.removeFirst();

@@ -3,75 +3,74 @@ package io.actd.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An action that the owner of the rules must carry out after an event. Effects are carried out in the order given. */
+/** An action that the caller of the Raft core must execute after an event. Effects are executed in the order given. */
 public sealed interface Effect {
     /**
-     * Make this durable, in this order, then send the messages, then tell the rules {@link Event.Persisted}.
+     * Persist this state, then send the messages, then report {@link Event.Persisted} to the core.
      *
-     * <p>Several of these may be gathered into one write and one sync: each still gets its own {@code Persisted}, in
-     * order. Entries replace whatever the log holds from the first one's index on.
+     * <p>Several of these effects may share one write and one sync; each still gets its own {@code Persisted} event, in
+     * order. The entries replace whatever the log holds from the first entry's index on.
      *
      * @param hardState the new hard state, null if unchanged
-     * @param entries to append, ascending without gap; may be empty. If nothing else is to be written either, the
+     * @param entries entries to append, with consecutive indices; may be empty. If there is nothing to write, the
      *     messages only wait for earlier writes
-     * @param last last entry id of the log once this is written; echoed in {@link Event.Persisted}
-     * @param mustSync false if only the commit index moved: such a write may wait for the next
-     * @param thenSend messages that promise what is written here
+     * @param last id of the last log entry after this write; echoed in {@link Event.Persisted}
+     * @param mustSync false if only the commit index changed, in which case the write may wait for the next one
+     * @param thenSend messages that depend on this write
      */
     record Persist(
             @Nullable HardState hardState, List<Entry> entries, EntryId last, boolean mustSync, List<Message> thenSend)
             implements Effect {}
 
-    /** Send now: the message promises only what is already durable. */
+    /** Send the message immediately: it depends only on state that is already durable. */
     record Send(Message message) implements Effect {}
 
-    /** Own proposals were given these indices; they may still be replaced by another leader. */
+    /** Local proposals were appended at these indices. Another leader may still overwrite them. */
     record Appended(long firstIndex, int count, long term) implements Effect {}
 
     /**
-     * Proposals of this member were not taken: no leader is known, or a limit is reached. Proposals that another member
-     * passed on are reported in two cases only: a conf change that just has to wait, for the one before or for the end
-     * of a transfer; and a proposal for which there is no room.
+     * Proposals were not accepted, because no leader is known or a limit is reached. Forwarded proposals are reported
+     * in two cases only: a conf change that must wait for the previous change or for a leadership transfer, and a
+     * proposal that exceeds the log's capacity.
      *
-     * @param from the member whose client waits
+     * @param from id of the member whose client is waiting
      */
     record ProposalDropped(long from, DropReason reason, List<Payload> payloads) implements Effect {}
 
-    /** These entries are committed, and follow directly on those committed before. Apply them in order. */
+    /** These entries are committed and directly follow those committed before. Apply them in order. */
     record Commit(List<Entry> entries) implements Effect {}
 
-    /** The read may run once {@code readIndex} is applied here. */
+    /** The read may run once {@code readIndex} is applied locally. */
     record ReadReady(long readId, long readIndex) implements Effect {}
 
-    /** The read must be asked again: leadership moved or no leader is known. */
+    /** The read must be retried: the leader changed, is unknown, or did not respond in time. */
     record ReadDropped(long readId) implements Effect {}
 
-    /** Role, leader or term changed. {@code leader} is 0 if none is known. */
+    /** The role, leader or term changed. {@code leader} is 0 if none is known. */
     record RoleChanged(RoleName role, long leader, long term) implements Effect {}
 
     /**
-     * This peer needs entries that are no longer in memory: read them from the log on disk. Answered by
-     * {@link Event.LogRead}.
+     * Read entries from the WAL for a peer, because they are no longer in memory. Respond with {@link Event.LogRead}.
      *
      * @param fromIndex the first entry that the peer needs
-     * @param toIndex the last entry to read; committed, and durable here
-     * @param maxBytes payload bytes to read at once, but at least one entry
+     * @param toIndex the last entry to read; committed and locally durable
+     * @param maxBytes limit on the bytes read; at least one entry is read
      */
     record ReadLog(long peer, long fromIndex, long toIndex, int maxBytes) implements Effect {}
 
-    /** This peer needs entries that the log does not have any more, not even on disk: send it the store. */
+    /** Send a snapshot to this peer: its log is empty, or it needs entries that are no longer in the WAL. */
     record SendSnapshot(long peer) implements Effect {}
 
-    /** The leader's {@link Message.InstallSnapshot} is newer than this log: install the received store. */
+    /** Install the received snapshot: the leader's {@link Message.InstallSnapshot} is ahead of the local log. */
     record InstallSnapshot(SnapshotMetadata snapshot, long leader) implements Effect {}
 
     /**
-     * The leader's disk has written nothing for an election timeout, while other disks have. The leader tries to hand
-     * over to that member.
+     * The leader's disk has completed no write for an election timeout while its peers' disks have. The leader tries to
+     * transfer leadership to member {@code to}.
      */
     record DiskStalled(long to) implements Effect {}
 
-    /** Leadership transfer ended. */
+    /** The leadership transfer to member {@code to} has succeeded ({@code completed}) or failed. */
     record TransferEnded(long to, boolean completed) implements Effect {}
 
     /** Why a proposal was dropped. */
@@ -82,7 +81,7 @@ public sealed interface Effect {
         LOG_FULL
     }
 
-    /** The roles of §5.1; a pre-candidate only asks whether it could win. */
+    /** The roles of §5.1, plus the pre-candidate, which only checks whether it could win (thesis §9.6). */
     enum RoleName {
         FOLLOWER,
         PRE_CANDIDATE,

@@ -5,15 +5,15 @@ import io.actd.raft.invariant.Invariant;
 /**
  * One entry of the replicated log (§5.3).
  *
- * @param term the leader's term when it was received, at least 1
- * @param index position in the log, the first is 1
- * @param type what the payload means to the rules
- * @param payload the command, opaque for {@link Type#NORMAL}
+ * @param term term of the leader that appended it, at least 1
+ * @param index position in the log, starting at 1
+ * @param type how the Raft core treats the payload
+ * @param payload the command, opaque to the core
  */
 public record Entry(long term, long index, Type type, Payload payload) {
-    /** What an entry means to the rules. The order is that of the on-disk enum (spec FM-15). */
+    /** How the Raft core treats an entry. The order matches the on-disk enum (spec FM-15). */
     public enum Type {
-        /** A command for the state machine, or the empty entry of a new leader. */
+        /** A state machine command, or the no-op entry of a new leader. */
         NORMAL,
         /** A membership change; the payload is an encoded conf change, interpreted when it is applied. */
         CONF_CHANGE
@@ -23,7 +23,7 @@ public record Entry(long term, long index, Type type, Payload payload) {
         Invariant.check(term > 0 && index > 0, "entry-id-positive", term, index);
     }
 
-    /** Size in bytes counted against windows and buffers: the payload plus a fixed allowance. */
+    /** Size in bytes as counted against windows and buffers: the payload plus a fixed overhead. */
     public int sizeBytes() {
         return sizeBytes(payload);
     }
@@ -33,6 +33,7 @@ public record Entry(long term, long index, Type type, Payload payload) {
         return payload.bytes().length + 32;
     }
 
+    /** The term and index of this entry. */
     public EntryId id() {
         return new EntryId(term, index);
     }

@@ -9,8 +9,8 @@ import io.actd.raft.invariant.Invariant;
 import java.util.List;
 
 /**
- * Answers candidates and leaders (§5.1), passes its clients' requests to the leader, and campaigns when the leader is
- * silent.
+ * The follower role (§5.1): responds to candidates and leaders, forwards client requests to the leader, and campaigns
+ * when the leader is silent.
  */
 final class Follower implements Role {
     private final RaftState state;
@@ -18,11 +18,12 @@ final class Follower implements Role {
     private final int electionTimeoutTicks;
     private long leader;
 
-    /** Ticks since the leader was heard or a vote given (§5.2). */
+    /** Ticks since the last message from the leader or the last granted vote (§5.2). */
     private int elapsedTicks;
 
     /**
-     * Voter to which this member, leader until now, was handing leadership over. 0 if none, or once the result is told.
+     * Target of the leadership transfer that was in progress when this member stepped down; 0 if none, or once the
+     * result is reported.
      */
     private long transferTo;
 
@@ -41,8 +42,8 @@ final class Follower implements Role {
         if (elapsedTicks < electionTimeoutTicks) {
             return this;
         }
-        Role next = campaign(); // §5.2: no communication over the election timeout: there is no viable leader
-        if (next == this) { // a learner, or a membership not fully applied
+        Role next = campaign(); // §5.2: an election timeout without communication means there is no viable leader
+        if (next == this) { // a learner, or a conf change or snapshot is still being applied
             reportTransferResult(false);
             forgetLeader();
         }
@@ -59,7 +60,7 @@ final class Follower implements Role {
             }
             case AppendEntries append -> {
                 onLeaderContact(append.from());
-                if (append.entries().isEmpty() || !state.isLogFull()) { // else treated as lost: it comes again
+                if (append.entries().isEmpty() || !state.isLogFull()) { // otherwise treated as lost; the leader resends
                     append(append);
                 }
             }
@@ -78,7 +79,7 @@ final class Follower implements Role {
                 onLeaderContact(timeout.from());
                 if (state.mayCampaign()) {
                     return Candidate.startElection(
-                            state, true); // thesis §3.10: without pre-vote, the leader itself asks
+                            state, true); // thesis §3.10: no pre-vote, because the leader requested it
                 }
             }
             case Message.ReadIndexResponse response -> {
@@ -87,8 +88,8 @@ final class Follower implements Role {
                     state.releaseRead(new Effect.ReadReady(readId, response.readIndex()));
                 }
             }
-            // For candidates and leaders. A member that sends a proposal or a read here believes that this
-            // one still leads; its client asks again.
+            // Meant for a candidate or a leader. The sender of a proposal or a read still believes that this member is
+            // the leader; the request is retried.
             case Message.RequestVoteResponse ignored -> {}
             case AppendEntriesResponse ignored -> {}
             case Message.HeartbeatResponse ignored -> {}
@@ -106,8 +107,8 @@ final class Follower implements Role {
     }
 
     /**
-     * A heartbeat only commits entries that this member has acknowledged to that leader in this term. So none may be
-     * missing.
+     * A heartbeat commits only entries that this member has acknowledged to the leader in this term, so the log must
+     * hold them.
      */
     private void checkNoRollback(long acknowledgedIndex) {
         long lastIndex = state.log().lastIndex();
@@ -122,7 +123,8 @@ final class Follower implements Role {
         AppendEntries request = skipCommitted(received);
         EntryId previous = request.previous();
         if (previous.index() < state.commitIndex()) {
-            // Late. Committed entries are the same everywhere (§5.4), so it is enough to tell where they end.
+            // A delayed message. Committed entries are identical on all members (§5.4), so acknowledging them is
+            // enough.
             acknowledgeDurable(request.from(), state.commitIndex());
             return;
         }
@@ -142,9 +144,8 @@ final class Follower implements Role {
     }
 
     /**
-     * If a message begins before the commit index, returns the part behind it, unless there is none. Committed entries
-     * may not be durable here yet. Then the leader sends them again, and would do so for ever if the whole message were
-     * dropped.
+     * Drops the entries up to the commit index from a request that also has later ones. Committed entries may not be
+     * locally durable yet. The leader then resends them, and would do so forever if the whole message were ignored.
      */
     private AppendEntries skipCommitted(AppendEntries request) {
         List<Entry> entries = request.entries();
@@ -158,8 +159,8 @@ final class Follower implements Role {
     }
 
     /**
-     * §5.3: keeps equal entries, cuts the log at the first conflict, and appends the missing entries. False if none was
-     * missing.
+     * §5.3: keeps matching entries, truncates the log at the first conflict, and appends the rest. Returns false if
+     * nothing was new.
      */
     private boolean appendNew(List<Entry> entries) {
         int skipped = 0;
@@ -168,7 +169,7 @@ final class Follower implements Role {
             skipped++;
         }
         if (skipped == entries.size()) {
-            return false; // a late message must not cut later entries
+            return false; // a delayed message must not truncate later entries
         }
         List<Entry> missing = entries.subList(skipped, entries.size());
         long from = missing.get(0).index();
@@ -179,9 +180,7 @@ final class Follower implements Role {
         return true;
     }
 
-    /**
-     * Nothing is to be written: tells the leader at once what is durable. A write under way sends its own answer later.
-     */
+    /** Acknowledges immediately what is already durable. A write in flight sends its own acknowledgement later. */
     private void acknowledgeDurable(long to, long matchIndex) {
         state.send(acceptance(to, Math.min(matchIndex, state.durableIndex())));
     }
@@ -207,10 +206,10 @@ final class Follower implements Role {
     private void install(Message.InstallSnapshot request) {
         SnapshotMetadata snapshot = request.snapshot();
         if (snapshot.index() > state.commitIndex() && !state.log().matches(snapshot.id())) {
-            state.install(snapshot, request.from()); // answered once it is installed
+            state.install(snapshot, request.from()); // acknowledged once it is installed
             return;
         }
-        // The log has everything up to the mark. So the mark only tells that it is committed.
+        // The log already covers the snapshot, which therefore only advances the commit index.
         commitTo(snapshot.index());
         acknowledgeDurable(request.from(), state.commitIndex());
     }

@@ -7,12 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that a follower has asked its leader about (thesis §6.4). Bounded by the number that the owner admits, and by
- * age.
+ * Reads for which a follower has requested a read index from its leader (thesis §6.4). Bounded by the caller's
+ * admission limit and by a timeout.
  *
- * <p>In messages a read has a number of its own, counted from a random start. Read ids begin anew with each process. So
- * without that number, a late answer to a read of the last process could be taken for the answer to a new read, with an
- * index that is too low.
+ * <p>Messages identify a read by a sequence number with a random start, because read ids restart with each process.
+ * Otherwise a delayed response for the previous process could complete a new read with an index that is too low.
  */
 final class ForwardedReads {
     private record PendingRead(long readId, long atTick) {}
@@ -25,21 +24,21 @@ final class ForwardedReads {
         this.nextNumber = firstNumber;
     }
 
-    /** Returns the number under which the leader is asked. */
+    /** Registers a read and returns the sequence number to send to the leader. */
     long register(long readId) {
         long number = nextNumber++;
         byNumber.put(number, new PendingRead(readId, ticks));
         return number;
     }
 
-    /** The id of the read with that number, which is now answered; null if it is unknown or was given up. */
+    /** Removes the read with this sequence number and returns its id; null if it is unknown or was aborted. */
     @Nullable
     Long complete(long number) {
         PendingRead read = byNumber.remove(number);
         return read == null ? null : read.readId();
     }
 
-    /** One tick passed; returns the reads that were asked {@code timeoutTicks} ago and gives them up. */
+    /** Advances one tick, then removes and returns the reads that have waited for {@code timeoutTicks}. */
     List<Long> tick(int timeoutTicks) {
         ticks++;
         List<Long> expired = new ArrayList<>();
@@ -55,7 +54,7 @@ final class ForwardedReads {
         return expired;
     }
 
-    /** Gives up all reads and returns their ids. */
+    /** Removes all reads and returns their ids. */
     List<Long> abortAll() {
         List<Long> all = byNumber.values().stream().map(PendingRead::readId).toList();
         byNumber.clear();

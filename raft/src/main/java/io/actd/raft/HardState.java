@@ -1,7 +1,7 @@
 package io.actd.raft;
 
 /**
- * The state that must be durable before a member answers (Figure 2, "persistent state"), plus the commit index as a
+ * The state that must be durable before a member responds (Figure 2, "persistent state"), plus the commit index as a
  * hint.
  *
  * @param currentTerm [persistent] latest term seen, monotonic
@@ -10,6 +10,7 @@ package io.actd.raft;
  *     applied index (spec FM-23)
  */
 public record HardState(long currentTerm, long votedFor, long commitIndex) {
+    /** The state of a member that has never written anything. */
     public static final HardState ZERO = new HardState(0, 0, 0);
 
     /** True if a change from {@code previous} must be synced before any message of the new state is sent. */

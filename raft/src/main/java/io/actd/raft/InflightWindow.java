@@ -2,7 +2,7 @@ package io.actd.raft;
 
 import java.util.ArrayDeque;
 
-/** Append messages with entries sent to one peer and not yet acknowledged; bounded in messages and in bytes. */
+/** The non-empty appends sent to one peer and not yet acknowledged. Bounded in messages and in bytes. */
 final class InflightWindow {
     private record Inflight(long lastIndex, long bytes) {}
 
@@ -25,7 +25,7 @@ final class InflightWindow {
         bytes += messageBytes;
     }
 
-    /** Everything up to {@code index} is acknowledged. */
+    /** Frees the messages whose entries are all at or below {@code index}. */
     void acknowledge(long index) {
         while (!inflight.isEmpty() && inflight.getFirst().lastIndex() <= index) {
             bytes -= inflight.removeFirst().bytes();

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Takes proposals, replicates its log, decides what is committed, and confirms reads (§5.3, §8). */
+/** The leader role (§5.3, §8): accepts proposals, replicates the log, advances the commit index and confirms reads. */
 final class Leader implements Role {
     private final RaftState state;
     private final Replication replication;
     private final ReadIndexQueue reads = new ReadIndexQueue();
 
-    /** Index of the empty entry of this leadership: once it is committed, so is everything before (§8). */
+    /** Index of this term's no-op entry. Once it is committed, so is every earlier entry (§8). */
     private final long noOpIndex;
 
-    /** Bytes of the entries behind the commit index. */
+    /** Bytes of the entries after the commit index. */
     private long uncommittedBytes;
 
     /** The commit index that was last sent to all peers. */
@@ -29,15 +29,14 @@ final class Leader implements Role {
     private int ticksSinceHeartbeat;
     private int ticksSinceQuorumCheck;
 
-    /** Voter to which leadership is being handed over, 0 if none (thesis §3.10). */
+    /** Target of the leadership transfer in progress, 0 if none (thesis §3.10). */
     private long transferTo;
 
     private int transferTicks;
 
     /**
-     * Proposals that came while leadership is being handed over, and their bytes. If the transfer fails, this leader
-     * takes them. If it succeeds, they are in no log, and the members that passed them on find out when an entry of the
-     * next term is applied.
+     * Proposals received during a leadership transfer. If the transfer fails, this leader appends them. If it succeeds,
+     * they are in no log, which their proposers detect when an entry of the next term is applied.
      */
     private final List<Message.ForwardedProposal> deferredProposals = new ArrayList<>();
 
@@ -45,11 +44,11 @@ final class Leader implements Role {
 
     private final DiskStallDetector diskStallDetector = new DiskStallDetector();
 
-    /** Voter to which leadership was last to be handed over because of this disk, 0 if none. */
+    /** Target of the last transfer caused by a disk stall, 0 if none. */
     private long lastStallTransferee;
 
     /**
-     * More than 0 once this leader is removed. Then it only makes sure that the others know, and that one of them leads
+     * Positive once this leader is removed. From then on it only spreads the commit index and prompts a successor
      * (thesis §4.2.2).
      */
     private int ticksSinceRemoval;
@@ -67,8 +66,8 @@ final class Leader implements Role {
     }
 
     /**
-     * §8: a new leader commits an empty entry at once, to learn which entries are committed. The appends tell all peers
-     * that it won.
+     * §8: a new leader immediately appends a no-op entry to learn which entries are committed. The appends announce it
+     * to all peers.
      */
     static Leader becomeLeader(RaftState state) {
         Invariant.check(state.votedFor() == state.self(), "leader-voted-for-itself", state.votedFor(), state.self());
@@ -94,9 +93,9 @@ final class Leader implements Role {
         }
         if (transferTo != 0) {
             if (++transferTicks >= state.config().electionTicks()) {
-                abortTransfer(); // thesis §3.10: the target has failed; go on leading
+                abortTransfer(); // thesis §3.10: the target has failed, so resume leading
             } else {
-                continueTransfer(); // TimeoutNow was lost, or the target must apply a change of members first
+                continueTransfer(); // TimeoutNow was lost, or the target must apply a conf change first
             }
         } else if (isDiskStalled()) {
             transferAfterDiskStall();
@@ -131,7 +130,7 @@ final class Leader implements Role {
             case Message.AppendEntries append -> onOtherLeader(append.from());
             case Message.Heartbeat heartbeat -> onOtherLeader(heartbeat.from());
             case Message.InstallSnapshot install -> onOtherLeader(install.from());
-            // For followers and candidates, or late.
+            // Meant for a follower or a candidate, or delayed.
             case Message.RequestVoteResponse ignored -> {}
             case Message.TimeoutNow ignored -> {}
             case Message.ReadIndexResponse ignored -> {}
@@ -160,8 +159,8 @@ final class Leader implements Role {
     }
 
     /**
-     * §5.3, §5.4.2: entries that a majority has durably are committed. But only entries of this term are committed by
-     * counting; older ones are committed along with them.
+     * §5.3, §5.4.2: commits the entries that are durable on a majority. Only entries of the current term are committed
+     * by counting replicas; older entries are committed along with them.
      */
     private void advanceCommit() {
         if (isRemoved()) {
@@ -195,9 +194,8 @@ final class Leader implements Role {
     }
 
     /**
-     * Takes or refuses a proposal. A refused proposal of another member is mostly dropped silently. Two cases are told:
-     * a conf change that only has to wait, since its sender can not tell until when, and a proposal for which there is
-     * no room, since its client can try later.
+     * Accepts or drops a proposal. Dropping a forwarded proposal is reported in two cases only: a conf change that must
+     * wait, because its sender cannot know for how long, and a full log, because the client can retry later.
      */
     private void onProposal(Message.ForwardedProposal proposal) {
         long firstIndex = state.log().lastIndex() + 1;
@@ -216,8 +214,8 @@ final class Leader implements Role {
         if (!state.membership().contains(state.self())) {
             return DropReason.NOT_A_MEMBER;
         }
-        // Thesis §4.1: one change at a time. The first own entry must be committed before, or the last leader's change
-        // could be committed by a majority that does not overlap with one of this leader's.
+        // Thesis §4.1: one change at a time. An entry of this term must be committed first, or the previous leader's
+        // change could be committed by a majority that does not overlap with this leader's.
         if (type == Entry.Type.CONF_CHANGE
                 && (transferTo != 0 || state.hasUnappliedConfChange() || !hasCommittedInOwnTerm())) {
             return DropReason.CONF_CHANGE_PENDING;
@@ -243,7 +241,7 @@ final class Leader implements Role {
         return null;
     }
 
-    /** §5.3, Leader Append-Only: nothing is ever changed or deleted here. */
+    /** §5.3, Leader Append-Only: existing entries are never changed or deleted. */
     private void append(Entry.Type type, List<Payload> payloads) {
         Invariant.check(
                 state.log().lastIndex() == lastAppendedIndex,
@@ -333,7 +331,9 @@ final class Leader implements Role {
         return this;
     }
 
-    /** The target campaigns once it has the whole log. No proposal is appended meanwhile, so that it can catch up. */
+    /**
+     * Sends TimeoutNow once the target has the whole log. No proposal is appended meanwhile, so that it can catch up.
+     */
     private void continueTransfer() {
         if (replication.matchIndex(transferTo) == state.log().lastIndex()) {
             state.send(new Message.TimeoutNow(state.self(), transferTo, state.currentTerm()));
@@ -348,7 +348,7 @@ final class Leader implements Role {
                 state.config().electionTicks());
     }
 
-    /** Hands over to the voter that has written most of the log. If that failed, not to the same voter again. */
+    /** Transfers leadership to the voter with the highest match index, skipping the target of the previous attempt. */
     private void transferAfterDiskStall() {
         lastStallTransferee = replication.mostAdvancedVoter(lastStallTransferee);
         if (lastStallTransferee != 0 && lastStallTransferee != state.self()) {
@@ -407,17 +407,17 @@ final class Leader implements Role {
             return stepDownAfterRemoval();
         }
         replication.onMembershipChanged();
-        advanceCommit(); // a smaller majority may have it already
+        advanceCommit(); // the new majority may already have more entries
         continueReads();
         return this;
     }
 
-    // ---- end of leadership
+    // ---- stepping down
 
     /**
-     * Thesis §6.2: this leader hears no majority, so it steps down and its clients should look elsewhere. The others
-     * may still hear it, if the network fails in one direction only. They would then wait for a whole election timeout,
-     * so it asks one of them to campaign at once.
+     * Thesis §6.2: steps down after losing contact with the majority, so that clients try other members. If the network
+     * failed in one direction only, peers still hear this leader and would wait for a full election timeout, so one of
+     * them is sent TimeoutNow.
      */
     private Role stepDownWithoutQuorum() {
         long next = transferTo != 0 ? transferTo : replication.mostAdvancedVoter(state.self());
@@ -428,10 +428,9 @@ final class Leader implements Role {
     }
 
     /**
-     * Thesis §4.2.2: a removed leader steps down once its removal is committed. It hands leadership over, so that the
-     * others need not wait for an election timeout. For one election timeout it goes on telling what is committed: if
-     * there were two voters, the other one can not lead before it knows that it is alone, and a single message may be
-     * lost.
+     * Thesis §4.2.2: a removed leader steps down once its removal is committed. It sends TimeoutNow, so that its peers
+     * need not wait for an election timeout. It keeps sending the commit index for one election timeout: in a group of
+     * two, the other voter cannot lead until it learns that it is alone, and a single message may be lost.
      */
     private Role stepDownAfterRemoval() {
         if (++ticksSinceRemoval > state.config().electionTicks()
@@ -439,7 +438,7 @@ final class Leader implements Role {
             return follow(0);
         }
         replication.heartbeat(0);
-        // That voter has all committed entries: a majority had them, and so had a voter besides this leader.
+        // That voter has all committed entries, because every majority included a voter other than this leader.
         state.send(new Message.TimeoutNow(state.self(), replication.mostAdvancedVoter(0), state.currentTerm()));
         return this;
     }
@@ -448,7 +447,9 @@ final class Leader implements Role {
         return ticksSinceRemoval > 0;
     }
 
-    /** A running transfer may be the reason for the new term. So the follower watches which member has won. */
+    /**
+     * A transfer in progress may have caused the new term, so the follower reports its result once the winner is known.
+     */
     @Override
     public Follower follow(long leader) {
         long awaited = transferTo;
@@ -459,7 +460,7 @@ final class Leader implements Role {
     @Override
     public void onExit() {
         for (ReadIndexQueue.Read read : reads.abortAll()) {
-            if (read.from() == state.self()) { // followers drop theirs when they see the new term
+            if (read.from() == state.self()) { // followers drop their reads when they see the new term
                 state.report(new Effect.ReadDropped(read.id()));
             }
         }
@@ -485,7 +486,7 @@ final class Leader implements Role {
         return state.self();
     }
 
-    /** A leader ignores requests for votes in later terms. It learns of a later leader by the entries of that term. */
+    /** A leader ignores vote requests for later terms. It learns about a new leader from that leader's appends. */
     @Override
     public boolean hasCurrentLeader() {
         return true;

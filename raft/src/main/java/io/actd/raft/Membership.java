@@ -6,12 +6,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members of a group. It changes by one member at a time (thesis §4.1), so old and new majorities always overlap.
+ * The members of a Raft group. It changes by one member at a time (thesis §4.1), so old and new majorities always
+ * overlap.
  *
- * @param voters ids of the members that vote, ascending as unsigned numbers
+ * @param voters ids of the voting members, in ascending unsigned order
  * @param learners ids of the members that receive the log without voting (thesis §4.2.1), disjoint from the voters
  */
 public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
+    /** The membership before the first conf change. */
     public static final Membership EMPTY = of(Set.of(), Set.of());
 
     public Membership {
@@ -22,24 +24,31 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         }
     }
 
+    /**
+     * Creates a membership from unsorted ids.
+     *
+     * @throws IllegalArgumentException if an id is in both sets
+     */
     public static Membership of(Set<Long> voters, Set<Long> learners) {
         return new Membership(sorted(voters), sorted(learners));
     }
 
-    /** Number of voters that make a majority. */
+    /** Number of voters that form a majority. */
     public int quorum() {
         return voters.size() / 2 + 1;
     }
 
+    /** Whether {@code id} counts towards majorities; false for learners and unknown ids. */
     public boolean isVoter(long id) {
         return voters.contains(id);
     }
 
+    /** Whether {@code id} is a voter or a learner. */
     public boolean contains(long id) {
         return voters.contains(id) || learners.contains(id);
     }
 
-    /** With {@code id} as voter; a learner of that id is promoted. */
+    /** Returns a copy with {@code id} as a voter; a learner with that id is promoted. */
     public Membership withVoter(long id) {
         var v = sorted(voters);
         v.add(id);
@@ -48,7 +57,7 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return new Membership(v, l);
     }
 
-    /** With {@code id} as learner; a voter of that id is demoted. */
+    /** Returns a copy with {@code id} as a learner; a voter with that id is demoted. */
     public Membership withLearner(long id) {
         var v = sorted(voters);
         v.remove(id);
@@ -57,6 +66,7 @@ public record Membership(SortedSet<Long> voters, SortedSet<Long> learners) {
         return new Membership(v, l);
     }
 
+    /** Returns a copy without {@code id}, which need not be a member. */
     public Membership without(long id) {
         var v = sorted(voters);
         v.remove(id);

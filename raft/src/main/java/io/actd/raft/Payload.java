@@ -2,23 +2,24 @@ package io.actd.raft;
 
 import java.util.Arrays;
 
-/** An opaque command. The rules never look inside; the log writes {@link #bytes()}. */
+/** A command that is opaque to the Raft core. The WAL stores its {@link #bytes()}. */
 public interface Payload {
-    /** The encoded command. Never modified after the payload was made; empty for a new leader's no-op. */
+    /** The encoded command, which must not be modified; empty for a new leader's no-op. */
     byte[] bytes();
 
-    /** A payload without a decoded form. */
+    /** Wraps encoded bytes without copying them. */
     static Payload of(byte[] bytes) {
         return new Raw(bytes);
     }
 
-    /** The payload of the entry a new leader appends (§8). */
+    /** The payload of the no-op entry that a new leader appends (§8). */
     Payload EMPTY = new Raw(new byte[0]);
 
-    /** Bytes without a decoded form; equal if the bytes are. */
+    /** A payload without a decoded form, compared by content. */
     final class Raw implements Payload {
         private final byte[] bytes;
 
+        /** Wraps {@code bytes} without copying them. */
         public Raw(byte[] bytes) {
             this.bytes = bytes;
         }

@@ -7,8 +7,8 @@ import io.actd.raft.Message.RequestVote;
 import java.util.List;
 
 /**
- * Asks the other voters whether it could win, before it raises its term. So a member that comes back from a partition
- * disturbs no leader (thesis §9.6). Its messages promise nothing that has to be durable.
+ * The pre-candidate role: checks whether it could win an election before it increments its term, so that a member
+ * returning from a partition does not disrupt the leader (thesis §9.6). It has nothing to persist.
  */
 final class PreCandidate implements Role {
     private final RaftState state;
@@ -21,7 +21,7 @@ final class PreCandidate implements Role {
         this.electionTimeoutTicks = state.randomElectionTimeout();
     }
 
-    /** Asks all voters; a lone voter goes on to the election at once. */
+    /** Requests pre-votes from all voters. A single voter starts the election immediately. */
     static Role startPreVote(RaftState state) {
         var role = new PreCandidate(state);
         role.votes.record(state.self(), true);
@@ -52,7 +52,7 @@ final class PreCandidate implements Role {
         if (elapsedTicks >= electionTimeoutTicks) {
             return campaign();
         }
-        requestMissingVotes(); // a voter that still hears the old leader does not answer, but may soon hear it no
+        requestMissingVotes(); // a voter that still hears the old leader does not respond, but that may change soon
                                // longer
         return this;
     }
@@ -61,16 +61,15 @@ final class PreCandidate implements Role {
     public Role receive(Message message) {
         return switch (message) {
             case Message.RequestVoteResponse response -> onVoteResponse(response);
-            // A vote given in this term ends this attempt, since that candidate may win. So does a pre-vote
-            // given to a higher id: otherwise two members that ask at once would both win the pre-vote, and
-            // then split the votes.
+            // Granting a vote aborts this campaign, since that candidate may win. So does granting a pre-vote to a
+            // higher id: otherwise two simultaneous pre-candidates would both win the pre-vote and then split the vote.
             case RequestVote request ->
                 handleVoteRequest(request) && (!request.preVote() || request.from() > state.self()) ? follow(0) : this;
             case Message.AppendEntries append -> follow(append.from()).receive(append);
             case Message.Heartbeat heartbeat -> follow(heartbeat.from()).receive(heartbeat);
             case Message.InstallSnapshot install -> follow(install.from()).receive(install);
             case Message.TimeoutNow timeout -> follow(timeout.from()).receive(timeout);
-            // For leaders, or late.
+            // Meant for a leader, or delayed.
             case Message.AppendEntriesResponse ignored -> this;
             case Message.HeartbeatResponse ignored -> this;
             case Message.ForwardedProposal ignored -> this;

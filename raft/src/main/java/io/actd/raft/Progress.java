@@ -4,31 +4,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of the log one peer has, as its leader knows it.
+ * The leader's view of one peer's replication progress.
  *
  * <pre>
- *            accepted                       too far behind
- *   PROBE ────────────▶ REPLICATE     PROBE ────────────▶ SNAPSHOT
- *         ◀────────────                     ◀────────────
- *      rejected, unreachable              failed, silent for too long
+ *           accepted                       too far behind
+ *  PROBE ────────────▶ REPLICATE     PROBE ────────────▶ SNAPSHOT
+ *        ◀────────────                     ◀────────────
+ *     rejected, unreachable               failed, timed out
  * </pre>
  *
- * An acknowledgement at or behind the snapshot's mark leads from SNAPSHOT to REPLICATE.
+ * <p>An acknowledgement at or above the snapshot index moves the peer from SNAPSHOT to REPLICATE.
  */
 final class Progress {
     enum Mode {
-        /** It is not known where the logs agree: one message at a time (§5.3). */
+        /** The match point is unknown: one message at a time (§5.3). */
         PROBE,
-        /** The logs agree up to {@link #nextIndex}: a window of messages is under way. */
+        /** The logs match: appends are pipelined, limited by the in-flight window. */
         REPLICATE,
-        /** The entries it needs are gone: the store is being sent (§7). */
+        /** The entries that the peer needs are gone: a snapshot is being sent (§7). */
         SNAPSHOT
     }
 
     private final InflightWindow window;
     private Mode mode = Mode.PROBE;
 
-    /** [volatile] highest index known to be durable there, monotonic (Figure 2). */
+    /** [volatile] highest index known to be durable on the peer, monotonic (Figure 2). */
     private long matchIndex;
 
     /** [volatile] next entry to send, above {@link #matchIndex} (Figure 2). */
@@ -43,19 +43,19 @@ final class Progress {
     /** [volatile] the commit index in the last append message sent. */
     private long sentCommitIndex;
 
-    /** PROBE: a probe is under way; the next one leaves when it, or a heartbeat, is answered. */
+    /** PROBE: a probe is in flight; the next is sent after a response to it or to a heartbeat. */
     private boolean paused;
 
-    /** The peer was heard since the last check of the quorum (thesis §6.2). */
+    /** The peer has responded since the last quorum check (thesis §6.2). */
     private boolean recentlyActive;
 
-    /** The peer was heard between the last two checks. */
+    /** The peer responded between the last two quorum checks. */
     private boolean previouslyActive;
 
-    /** SNAPSHOT: start of the log when the store was asked for. The copy is no older. */
+    /** SNAPSHOT: the log's start index when the snapshot was requested. The snapshot is at least that new. */
     private long snapshotFromIndex;
 
-    /** SNAPSHOT: mark of the store that has arrived at the peer; null while it is still being sent. */
+    /** SNAPSHOT: the snapshot that the peer has received; null while it is still being sent. */
     private @Nullable SnapshotMetadata delivered;
 
     private int ticksSinceDelivery;
@@ -113,7 +113,7 @@ final class Progress {
         return lastSent;
     }
 
-    /** A message with these entries, possibly none, is sent. */
+    /** Records that an append with these entries, possibly none, was sent. */
     void onSent(List<Entry> entries, long commitIndex) {
         sentCommitIndex = commitIndex;
         if (mode == Mode.PROBE) {
@@ -129,7 +129,7 @@ final class Progress {
         }
     }
 
-    /** False if entries for this peer are being read already. */
+    /** Returns false if a disk read for this peer is already in progress. */
     boolean beginReading() {
         boolean begins = !reading;
         reading = true;
@@ -140,15 +140,16 @@ final class Progress {
         reading = false;
     }
 
-    /** The peer answers: a probe that was lost may be sent again. */
+    /** Allows another probe after the peer has responded, in case the last one was lost. */
     void resume() {
         paused = false;
     }
 
     /**
-     * The peer holds everything up to {@code index}, durably.
+     * Records that the peer has durably stored everything up to {@code index}.
      *
-     * @param firstIndex first index of the leader's log; after a snapshot the peer can only go on from there
+     * @param firstIndex first index of the leader's in-memory log; a peer that has reached it no longer needs a
+     *     snapshot
      */
     void onAccepted(long index, long firstIndex) {
         matchIndex = Math.max(matchIndex, index);
@@ -172,10 +173,11 @@ final class Progress {
     }
 
     /**
-     * The peer has rejected a message: its entry at {@code rejectedIndex} is missing or has another term.
+     * Records that the peer rejected an append because its entry at {@code rejectedIndex} is missing or has another
+     * term.
      *
-     * @param maxMatchIndex furthest index at which the logs can still agree
-     * @return false if the answer is late and tells nothing new
+     * @param maxMatchIndex highest index at which the logs can still match
+     * @return false if the rejection is stale
      */
     boolean onRejected(long rejectedIndex, long maxMatchIndex) {
         switch (mode) {
@@ -201,7 +203,7 @@ final class Progress {
         throw new AssertionError(mode);
     }
 
-    /** Messages may be lost: goes back to the last place where the logs are known to agree. */
+    /** Goes back to the last index known to match, because messages may have been lost. */
     void becomeProbe() {
         mode = Mode.PROBE;
         delivered = null;
@@ -210,7 +212,7 @@ final class Progress {
         nextIndex = matchIndex + 1;
     }
 
-    /** As {@link #becomeProbe()}, but only once the peer has answered a heartbeat. */
+    /** Like {@link #becomeProbe()}, but waits for a heartbeat response before probing. */
     void becomePausedProbe() {
         becomeProbe();
         paused = true;
@@ -224,7 +226,7 @@ final class Progress {
         window.clear();
     }
 
-    /** The log behind this index will be sent to the peer; {@link Long#MAX_VALUE} if the peer does not answer. */
+    /** The peer still needs the entries after this index; {@link Long#MAX_VALUE} if it is inactive. */
     long retainAfterIndex() {
         if (mode == Mode.SNAPSHOT) {
             return snapshotFromIndex;
@@ -237,7 +239,7 @@ final class Progress {
         ticksSinceDelivery = 0;
     }
 
-    /** One tick passed; true if a delivered store has not been acknowledged for {@code timeoutTicks}. */
+    /** Advances one tick. Returns true if a delivered snapshot has been unacknowledged for {@code timeoutTicks}. */
     boolean tickInstallTimeout(int timeoutTicks) {
         return mode == Mode.SNAPSHOT && delivered != null && ++ticksSinceDelivery >= timeoutTicks;
     }

@@ -6,13 +6,15 @@ import io.actd.raft.Message.RequestVoteResponse;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
-/** One member of a Raft group. Not thread-safe: one owner feeds it events. */
+/**
+ * The Raft core of one member: a deterministic state machine from {@link Event}s to {@link Effect}s. Not thread-safe.
+ */
 public final class Raft {
     private final RaftState state;
     private Role role;
 
     /**
-     * Starts as a follower with the recovered state. The first step hands out the entries that are committed but not
+     * Starts as a follower from the recovered state. The first step emits the entries that are committed but not
      * applied.
      */
     public Raft(RaftConfig config, RecoveredState recovered, RandomGenerator random) {
@@ -20,7 +22,11 @@ public final class Raft {
         role = new Follower(state, 0, 0); // §5.2: servers start up as followers
     }
 
-    /** Applies the rules to one event. */
+    /**
+     * Processes one event and returns the effects that the caller must execute, in order.
+     *
+     * @throws LogRollbackException if the leader shows that this member has lost entries that it acknowledged
+     */
     public Step on(Event event) {
         boolean saveCommit = false;
         switch (event) {
@@ -42,7 +48,7 @@ public final class Raft {
                 }
             }
             case Event.Compact compact -> {
-                saveCommit = true; // a mark counts on disk only if the saved commit index has reached it (spec FM-29)
+                saveCommit = true; // a snapshot record is valid only if the saved commit index has reached it (spec FM-29)
                 state.compact(compact, role.retainAfterIndex());
             }
             case Event.LogRead read -> role.onLogRead(read);
@@ -77,7 +83,7 @@ public final class Raft {
         }
         if (message.term() > state.currentTerm()) {
             if (message instanceof RequestVote request && !request.leadershipTransfer() && role.hasCurrentLeader()) {
-                return; // §6, thesis §4.2.3: a member that hears a leader neither votes nor takes over the term
+                return; // §6, thesis §4.2.3: a member with a current leader neither votes nor adopts the term
             }
             if (!carriesFutureTerm(message)) {
                 state.enterTerm(message.term());
@@ -113,9 +119,9 @@ public final class Raft {
     }
 
     /**
-     * §5.1: rejects a request with a stale term. The answer carries the present term, which makes an old leader step
-     * down. A leader also steps down if its follower raised the term alone in a partition: otherwise the two would
-     * ignore each other for ever.
+     * §5.1: rejects a request with a stale term. The response carries the current term, which makes an old leader step
+     * down. This also applies if a partitioned follower incremented its term alone; otherwise the two would ignore each
+     * other forever.
      */
     private void rejectStale(Message message) {
         long self = state.self();
@@ -126,7 +132,7 @@ public final class Raft {
             case Message.AppendEntries ignored -> sendTermTo(to);
             case Message.Heartbeat ignored -> sendTermTo(to);
             case Message.InstallSnapshot ignored -> sendTermTo(to);
-            default -> {} // late answers, and requests whose clients will ask again
+            default -> {} // stale responses, and requests that their senders retry
         }
     }
 
@@ -134,46 +140,49 @@ public final class Raft {
         state.send(new AppendEntriesResponse(state.self(), oldLeader, state.currentTerm(), 0, true, EntryId.ZERO));
     }
 
+    /** This member's role after the last event. */
     public Effect.RoleName role() {
         return role.name();
     }
 
-    /** [persistent] monotonic. */
+    /** [persistent] The latest term seen; monotonic. */
     public long currentTerm() {
         return state.currentTerm();
     }
 
-    /** The leader as far as this member knows, 0 if none. */
+    /** Id of the known leader, 0 if none. */
     public long leader() {
         return role.leader();
     }
 
-    /** [volatile] monotonic. */
+    /** [volatile] The highest index known to be committed; monotonic. */
     public long commitIndex() {
         return state.commitIndex();
     }
 
+    /** Id of the last log entry, durable or not; the id of the snapshot if no entry follows it. */
     public EntryId lastEntry() {
         return state.log().last();
     }
 
-    /** Peers that answer need the log behind this index; {@link Long#MAX_VALUE} if none does. */
+    /** Active peers still need the entries after this index; {@link Long#MAX_VALUE} if none does. */
     public long retainAfterIndex() {
         return role.retainAfterIndex();
     }
 
-    /** Bytes of the log in memory. */
+    /** Bytes of the in-memory log. */
     public long logBytes() {
         return state.log().sizeBytes();
     }
 
+    /** The membership as of the last applied conf change or installed snapshot. */
     public Membership membership() {
         return state.membership();
     }
 
     /**
-     * Highest index known to be durable at that member. Empty if it is not in the group, or if this member does not
-     * lead.
+     * Highest index known to be durable on {@code member}. Empty if it is not in the group, or if this member is not
+     * the leader.
      */
     public OptionalLong matchIndex(long member) {
         return role.matchIndex(member);

@@ -1,20 +1,20 @@
 package io.actd.raft;
 
 /**
- * Settings of the rules for one member.
+ * Settings of the Raft core for one member.
  *
- * @param self own member id, not 0
- * @param electionTicks base election timeout in ticks; the actual one is drawn from [electionTicks, 1.7 ×
- *     electionTicks)
- * @param heartbeatTicks ticks between heartbeats
- * @param preVote ask before campaigning (thesis §9.6)
- * @param checkQuorum a leader that hears from no majority for an election timeout steps down (thesis §6.2)
- * @param maxInflightMessages appends under way per peer
- * @param maxInflightBytes payload bytes under way per peer
- * @param maxMessageBytes payload bytes of one append message, but at least one entry
- * @param maxUncommittedBytes payload bytes a leader accepts beyond the commit index
- * @param maxLogBytes limit for payload bytes in memory. Beyond it a leader accepts no proposal and a follower no
- *     entries: the store is slow, and entries must stay in the log until they are durable in the store
+ * @param self this member's id, not 0
+ * @param electionTicks base election timeout in ticks, above {@code heartbeatTicks}; the actual timeout is drawn from
+ *     [electionTicks, 1.7 × electionTicks)
+ * @param heartbeatTicks ticks between heartbeats, at least 1
+ * @param preVote whether to run a pre-vote before each election (thesis §9.6)
+ * @param checkQuorum whether a leader steps down after an election timeout without contact to a majority (thesis §6.2)
+ * @param maxInflightMessages limit on unacknowledged appends per peer
+ * @param maxInflightBytes limit on unacknowledged entry bytes per peer
+ * @param maxMessageBytes limit on entry bytes per append; a single entry may exceed it
+ * @param maxUncommittedBytes limit on entry bytes that a leader accepts beyond the commit index
+ * @param maxLogBytes limit on entry bytes in memory. Above it a leader accepts no proposals and a follower no entries:
+ *     entries must stay in the log until they are durable in the store, which may be slow
  */
 public record RaftConfig(
         long self,

@@ -7,16 +7,17 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The part of one member's log that is in memory: all entries behind {@link #start()}, without gap, with terms that
- * never fall.
+ * The in-memory part of a member's log: all entries after {@link #start()}, with consecutive indices and non-decreasing
+ * terms.
  *
- * <p>Lists handed out are copies of references: truncation and compaction never alter them.
+ * <p>Returned lists are copies, so truncation and compaction never alter them.
  */
 final class RaftLog {
     private static final int MAX_TERM_ENDS = 1000;
 
     /**
-     * The entry just before the first one held: the snapshot mark, or an earlier entry if catch-up entries are kept.
+     * The entry just before the first one held: that of the snapshot, or an earlier one if catch-up entries are
+     * retained.
      */
     private EntryId start;
 
@@ -26,10 +27,10 @@ final class RaftLog {
     /** Bytes of all entries held. */
     private long sizeBytes;
 
-    /** Indices of the conf changes held, ascending. They are needed at each campaign and each conf change. */
+    /** Indices of the conf changes held, ascending. Consulted for every campaign and every conf change. */
     private final ArrayDeque<Long> confChanges = new ArrayDeque<>();
 
-    /** The last index of each of the newest terms that have ended before the start. */
+    /** The last index of each recent term that ended before the start, by term. */
     private final TreeMap<Long, Long> termEnds = new TreeMap<>();
 
     RaftLog(EntryId start) {
@@ -70,7 +71,7 @@ final class RaftLog {
         return entries.get((int) (index - start.index() - 1));
     }
 
-    /** Adds entries that follow directly on the last one. */
+    /** Appends entries that directly follow the last one. */
     void append(List<Entry> newEntries) {
         EntryId last = last();
         for (Entry entry : newEntries) {
@@ -85,7 +86,7 @@ final class RaftLog {
         }
     }
 
-    /** Forgets everything from {@code index} on (§5.3: an existing entry conflicts with a new one). */
+    /** Removes the entries from {@code index} on (§5.3: an existing entry conflicts with a new one). */
     void truncateFrom(long index) {
         sizeBytes -= sizeBytes(index, lastIndex());
         entries.subList((int) (index - firstIndex()), entries.size()).clear();
@@ -94,7 +95,7 @@ final class RaftLog {
         }
     }
 
-    /** Forgets the entries up to {@code index}; does nothing if they are gone already. */
+    /** Removes the entries up to {@code index}; does nothing if they are already gone. */
     void compactTo(long index) {
         if (index <= start.index()) {
             return;
@@ -119,7 +120,7 @@ final class RaftLog {
         }
     }
 
-    /** Discards the whole log; it restarts behind {@code snapshot} (§7). */
+    /** Discards the whole log, which then continues after {@code snapshot} (§7). */
     void resetTo(EntryId snapshot) {
         entries.clear();
         confChanges.clear();
@@ -147,7 +148,7 @@ final class RaftLog {
         return to < from ? List.of() : slice(from, to);
     }
 
-    /** Where the last {@code maxBytes} of the entries up to {@code to} begin: the index before the first of them. */
+    /** The index just before the longest run of entries that ends at {@code to} and fits into {@code maxBytes}. */
     long startOfLast(long maxBytes, long to) {
         long bytes = sizeBytes - sizeBytes(to + 1, lastIndex());
         long before = start.index();
@@ -172,9 +173,9 @@ final class RaftLog {
     }
 
     /**
-     * The last entry at or before {@code index} whose term is not above {@code term}: the furthest place where a log
-     * that has {@code (term, index)} can still agree with this one (§5.3, conflict hints). Before the start of the log
-     * only the ends of terms are known; where they do not help, it returns the given position.
+     * The last entry at or before {@code index} whose term is not above {@code term}: the highest position at which a
+     * log that has {@code (term, index)} can still match this one (§5.3, conflict hints). Before the start of the log
+     * only the last index of each term is known; if that does not help, returns the given position.
      */
     EntryId lastNotAfter(long index, long term) {
         var ended = term < start.term() ? termEnds.floorEntry(term) : null;
@@ -186,7 +187,7 @@ final class RaftLog {
         }
         long low = start.index();
         long high = Math.min(index, lastIndex());
-        while (low < high) { // binary search: terms never fall
+        while (low < high) { // binary search: terms never decrease
             long middle = low + (high - low + 1) / 2;
             if (termAt(middle) <= term) {
                 low = middle;

@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that outlives a role: term, vote, log, commit index, membership, and the effects of the current event.
  *
- * <p>The roles contain the rules. This class checks the properties of Figure 3, which no rule may break. It also knows
- * what is durable: a message that promises something waits for the write of that, any other message leaves at once.
+ * <p>The roles implement the algorithm; this class checks the safety properties of Figure 3. It also tracks durability:
+ * a message that depends on unwritten state waits for that write, and any other message is sent immediately.
  */
 final class RaftState {
-    /** Of applied entries that no peer is known to need. Keeping more costs the garbage collector more than reading them from disk. */
+    /**
+     * Limit on retained applied entries that no peer is known to need. Retaining more costs more in garbage collection
+     * than reading them from disk does.
+     */
     private static final long MAX_CATCH_UP_BYTES = 256 << 10;
 
     private final RaftConfig config;
@@ -27,19 +30,19 @@ final class RaftState {
     /** [persistent] candidate that got this member's vote in {@link #currentTerm}, 0 if none. */
     private long votedFor;
 
-    /** [volatile] highest index known to be committed, monotonic; never behind the last entry. */
+    /** [volatile] highest index known to be committed, monotonic; never above the last index. */
     private long commitIndex;
 
-    /** [volatile] highest index handed out for applying, monotonic; at most {@link #commitIndex}. */
+    /** [volatile] highest index emitted for applying, monotonic; at most {@link #commitIndex}. */
     private long applyingIndex;
 
-    /** [volatile] as of {@link #membershipIndex}: a change counts from when it is applied. */
+    /** [volatile] as of {@link #membershipIndex}: a change takes effect when it is applied. */
     private Membership membership;
 
-    /** [volatile] monotonic; conf changes behind it are not in {@link #membership} yet. */
+    /** [volatile] monotonic; later conf changes are not in {@link #membership} yet. */
     private long membershipIndex;
 
-    /** Mark of the store that is being installed. Meanwhile no entries are handed out for applying. */
+    /** The snapshot that is being installed. No entries are emitted for applying meanwhile. */
     private @Nullable SnapshotMetadata installing;
 
     private HardState lastRequestedHardState;
@@ -52,7 +55,7 @@ final class RaftState {
         log.append(recovered.entries());
         currentTerm = recovered.hardState().currentTerm();
         votedFor = recovered.hardState().votedFor();
-        // What was applied was committed, although the saved commit index may be behind it (spec FM-23).
+        // Applied entries are committed, even if the saved commit index is lower (spec FM-23).
         commitIndex = Math.max(recovered.hardState().commitIndex(), recovered.appliedIndex());
         applyingIndex = recovered.appliedIndex();
         membership = recovered.membership();
@@ -73,7 +76,7 @@ final class RaftState {
         durability = new DurabilityTracker(lastRequestedHardState, log.lastIndex());
     }
 
-    // ---- what the roles read
+    // ---- accessors for the roles
 
     RaftConfig config() {
         return config;
@@ -100,22 +103,22 @@ final class RaftState {
     }
 
     /**
-     * Up to this index this member applies committed entries and, as leader, tells others that they are committed. It
-     * stops before a conf change whose commit is not on its own disk yet. This matters when one of two voters is
-     * removed: it stops as soon as it hears of the commit. If the other voter forgot the commit in a crash, it would
-     * wait for ever for the vote of the removed one.
+     * The index up to which this member applies entries and, as leader, announces them as committed. It stops before a
+     * conf change whose commit is not locally durable yet. This matters when one of two voters is removed: the removed
+     * voter exits as soon as it learns of the commit. If the other voter lost the commit index in a crash, it would
+     * wait forever for the removed voter's vote.
      */
     long publishableCommitIndex() {
         long first = log.firstConfChangeBetween(Math.max(durability.commitIndex(), applyingIndex), commitIndex);
         return first == 0 ? commitIndex : first - 1;
     }
 
-    /** Memory has no room for more entries until some of the present ones are durable in the store. */
+    /** True if the in-memory log is over its limit, until more entries are durable in the store and compacted. */
     boolean isLogFull() {
         return log.sizeBytes() > config.maxLogBytes();
     }
 
-    /** The log is durable up to here. A leader counts itself only for these entries. */
+    /** The highest locally durable index. A leader counts itself towards a majority only up to here. */
     long durableIndex() {
         return durability.index();
     }
@@ -128,23 +131,20 @@ final class RaftState {
         return membership.isVoter(self());
     }
 
-    /** True if this member is the only one that votes: its own disk is the majority. */
+    /** True if this member is the only voter, so that its disk alone is a majority. */
     boolean isLoneVoter() {
         return membership.voters().size() == 1 && isVoter();
     }
 
     /**
-     * §5.2: random, so that split votes are rare; drawn anew for each role. At most 1.7 election timeouts, not 2:
-     * competing pre-votes are settled by id, and the longest timeout decides how long the slowest failovers take.
+     * §5.2: randomized for each role, so that split votes are rare. At most 1.7 election timeouts rather than 2,
+     * because competing pre-votes are settled by id and the longest timeout determines the slowest failovers.
      */
     int randomElectionTimeout() {
         return config.electionTicks() + random.nextInt((config.electionTicks() * 7 + 9) / 10);
     }
 
-    /**
-     * Ticks until the next attempt, once it is known that this election has no winner: at most half an election
-     * timeout.
-     */
+    /** Ticks until the next attempt after a split vote: at most half an election timeout. */
     int randomRetryTicks() {
         return 1 + random.nextInt((config.electionTicks() + 1) / 2);
     }
@@ -168,15 +168,14 @@ final class RaftState {
         votedFor = candidate;
     }
 
-    /** True once this member's vote for itself in this term is durable. Only then it may be counted. */
+    /** True once this member's vote for itself in this term is durable. Only then may it be counted. */
     boolean isSelfVoteDurable() {
         return votedFor == self() && durability.isDurable(currentTerm, votedFor);
     }
 
     /**
-     * True if this member may campaign. Not while a committed conf change is unapplied: it would campaign in an
-     * outdated membership, whose majority need not overlap with the present one (thesis §4.1). Not while a store is
-     * being installed.
+     * True if this member may campaign. It may not while a snapshot is being installed, or while a committed conf
+     * change is unapplied: a majority of the outdated membership need not overlap with the current one (thesis §4.1).
      */
     boolean mayCampaign() {
         return isVoter() && installing == null && !log.hasConfChangeBetween(membershipIndex, commitIndex);
@@ -189,7 +188,7 @@ final class RaftState {
 
     // ---- log and commit
 
-    /** Adds entries at the end and has them written. */
+    /** Appends entries and schedules their write. */
     void append(List<Entry> entries) {
         log.append(entries);
         step.entries(entries);
@@ -210,10 +209,7 @@ final class RaftState {
         commitIndex = index;
     }
 
-    /**
-     * The state machine is durable up to the mark: forgets older entries, except the newest ones that slow peers may
-     * need.
-     */
+    /** Drops entries that the snapshot covers from memory, except the newest ones, which slow peers may need. */
     void compact(Event.Compact compact, long retainAfterIndex) {
         long snapshotIndex = compact.snapshot().index();
         Invariant.check(snapshotIndex <= applyingIndex, "compact-only-applied", snapshotIndex, applyingIndex);
@@ -227,7 +223,7 @@ final class RaftState {
 
     // ---- membership
 
-    /** Takes over the membership as of {@code index}; false if it is known already. */
+    /** Adopts the membership as of {@code index}; returns false if it is already known. */
     boolean applyMembership(long index, Membership newMembership) {
         if (index <= membershipIndex) {
             return false;
@@ -244,7 +240,7 @@ final class RaftState {
 
     // ---- snapshots
 
-    /** §7: asks for the received store to be installed; nothing is handed out until that has ended. */
+    /** §7: requests installation of the received snapshot. No entries are emitted until it succeeds or is abandoned. */
     void install(SnapshotMetadata snapshot, long leader) {
         if (installing == null || installing.index() < snapshot.index()) {
             installing = snapshot;
@@ -257,8 +253,8 @@ final class RaftState {
     }
 
     /**
-     * §7: the store now holds everything up to the mark. If the log has the mark's entry, what follows it is kept;
-     * otherwise the whole log is discarded.
+     * §7: the store now holds everything up to the snapshot. If the log has the snapshot's last entry, later entries
+     * are kept; otherwise the whole log is discarded.
      */
     void onSnapshotInstalled(SnapshotMetadata snapshot) {
         if (installing != null && installing.index() <= snapshot.index()) {
@@ -288,30 +284,29 @@ final class RaftState {
 
     // ---- effects
 
-    /** Adds an effect that tells the owner something. */
+    /** Adds an effect that only informs the caller. */
     void report(Effect notification) {
         step.addNotification(notification);
     }
 
-    /** Hands out a read that may run; it comes after the commits. */
+    /** Adds a read that may run; it is ordered after the commit. */
     void releaseRead(Effect.ReadReady read) {
         step.addRead(read);
     }
 
-    /** Asks the owner for work that takes longer than a message. */
+    /** Requests long-running I/O from the caller: a WAL read or a snapshot transfer. */
     void requestIo(Effect request) {
         step.addIoRequest(request);
     }
 
     /**
-     * Sends a message that promises only the term and vote of the sender: at once if these are durable, as they mostly
-     * are.
+     * Sends a message that depends only on the term and vote: immediately if they are durable, which is the usual case.
      */
     void send(Message message) {
         sendWhenDurable(message, 0);
     }
 
-    /** Sends what promises that this term, this vote and the log up to {@code upTo} survive a crash (§5.1, Figure 2). */
+    /** Sends a message once the term, the vote and the log up to {@code upTo} are durable (§5.1, Figure 2). */
     void sendWhenDurable(Message message, long upTo) {
         if (durability.isDurable(currentTerm, votedFor) && upTo <= durability.index()) {
             step.send(message);
@@ -321,10 +316,10 @@ final class RaftState {
     }
 
     /**
-     * Ends the event.
+     * Completes the current event and returns its effects.
      *
-     * @param saveCommit write the commit index even if nothing else is to be written: it is a hint, so it rides along
-     *     with other writes and is saved alone at most once a tick
+     * @param saveCommit write the commit index even if nothing else has changed. It is only a hint, so it is normally
+     *     saved along with other writes, and alone at most once per tick
      */
     Step finish(Role role, boolean saveCommit) {
         return step.build(roleChange(role), persist(saveCommit), commit());
@@ -341,8 +336,8 @@ final class RaftState {
 
     private List<Effect.Persist> persist(boolean saveCommit) {
         var now = new HardState(currentTerm, votedFor, commitIndex);
-        // Each newly committed conf change needs a sync, also while an earlier one is being written: see
-        // settledCommit().
+        // Each newly committed conf change needs a sync, even while an earlier one is being written: see
+        // publishableCommitIndex().
         boolean confChangeCommitted =
                 log.hasConfChangeBetween(Math.max(lastRequestedHardState.commitIndex(), applyingIndex), commitIndex);
         boolean mustSync = step.mustPersist() || now.mustSyncAfter(lastRequestedHardState) || confChangeCommitted;
@@ -356,9 +351,9 @@ final class RaftState {
     }
 
     /**
-     * Hands out the entries that are committed and durable here. A follower could apply them before its own write ends,
-     * since a majority has them. By waiting, every member has its applied entries in its log after a crash, and the
-     * recovered state is checked for that.
+     * Emits the entries that are committed and locally durable. A follower could apply them before its own write
+     * completes, since a majority has them. Waiting guarantees that every applied entry is in the local log after a
+     * crash, which recovery checks.
      */
     private List<Effect> commit() {
         long upTo = Math.min(publishableCommitIndex(), durability.index());

@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Linearizable reads without log entries (thesis §6.4). The leader remembers its commit index. It answers with that
- * once a round of heartbeats has shown that it was still the leader after the reads were asked.
+ * Linearizable reads without log entries (thesis §6.4). The leader records its commit index and returns it as the read
+ * index once a round of heartbeats has confirmed that it was still the leader after the reads arrived.
  *
- * <p>One round is under way at a time. All reads asked meanwhile share the next one. Their number is bounded by what
- * the owners admit. In a group of three a read of a follower needs no round: the request itself is the confirmation.
+ * <p>One round is in flight at a time, and all reads that arrive meanwhile share the next. Their number is bounded by
+ * the callers' admission limits. In a group of three, a follower's read needs no round, because the request itself is
+ * the confirmation.
  */
 final class ReadIndexQueue {
-    /** A read of member {@code from}, known there as {@code id}. */
+    /** A read requested by member {@code from}, which knows it as {@code id}. */
     record Read(long from, long id) {}
 
     private List<Read> waiting = new ArrayList<>();
@@ -39,7 +40,7 @@ final class ReadIndexQueue {
         return ++round;
     }
 
-    /** Number of the round under way, 0 if none. Heartbeats repeat it, in case the first ones were lost. */
+    /** Number of the round in flight, 0 if none. Periodic heartbeats repeat it in case the first ones were lost. */
     long currentRound() {
         return inFlight.isEmpty() ? 0 : round;
     }
@@ -48,14 +49,14 @@ final class ReadIndexQueue {
         return readIndex;
     }
 
-    /** Member {@code from} still follows this leader, as of the start of that round. */
+    /** Records that member {@code from} still followed this leader after that round started. */
     void confirm(long from, long confirmedRound) {
         if (confirmedRound != 0 && confirmedRound == currentRound()) {
             confirmed.add(from);
         }
     }
 
-    /** True if a majority, the leader included, has confirmed the round under way. */
+    /** True if a majority, including the leader, has confirmed the round in flight. */
     boolean isConfirmed(Membership membership, long self) {
         if (inFlight.isEmpty()) {
             return false;
@@ -67,9 +68,9 @@ final class ReadIndexQueue {
     }
 
     /**
-     * True if a read needs no round, because the member that asks and the leader are a majority. When that member
-     * asked, in this term, it had voted in no later term, and neither has the leader now. A later leader needs the vote
-     * of one of the two. So no later leader can have committed anything before the read was asked.
+     * True if a read needs no round because the requester and the leader form a majority. When it sent the request in
+     * this term, the requester had not voted in a later term, and neither has the leader now. A later leader needs the
+     * vote of one of them, so none can have committed anything before the read was requested.
      */
     static boolean isConfirmedByRequest(Membership membership, long self, long from) {
         int votes = membership.isVoter(self) ? 1 : 0;
@@ -79,14 +80,14 @@ final class ReadIndexQueue {
         return votes >= membership.quorum();
     }
 
-    /** Ends the round; returns its reads. */
+    /** Completes the round and returns its reads. */
     List<Read> finish() {
         List<Read> done = inFlight;
         inFlight = List.of();
         return done;
     }
 
-    /** Gives up all reads and returns them. */
+    /** Removes and returns all reads. */
     List<Read> abortAll() {
         List<Read> all = new ArrayList<>(inFlight);
         all.addAll(waiting);

@@ -3,13 +3,13 @@ package io.actd.raft;
 import java.util.List;
 
 /**
- * The state from which a member starts.
+ * The durable state from which a member starts.
  *
- * @param hardState the last saved one
- * @param snapshot the snapshot mark behind which the log starts
- * @param entries everything behind the mark, without gap
+ * @param hardState the last saved hard state
+ * @param snapshot the snapshot after which the log starts
+ * @param entries all entries after the snapshot, with consecutive indices
  * @param membership as of {@code appliedIndex}
- * @param appliedIndex last index that the state machine holds, at least the mark; entries up to it count as committed
+ * @param appliedIndex last index in the state machine, at least the snapshot index; entries up to it count as committed
  */
 public record RecoveredState(
         HardState hardState,

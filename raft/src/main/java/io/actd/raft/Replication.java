@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Replicates the log of a leader (§5.3): knows the progress of every peer, and decides what to send to it. */
+/** Replicates the leader's log (§5.3): tracks each peer's progress and decides what to send to it. */
 final class Replication {
-    /** After so many election timeouts a peer that got the store, but has not acknowledged it, is probed again. */
+    /** Election timeouts after which a peer that received a snapshot but has not acknowledged it is probed again. */
     private static final int INSTALL_ELECTION_TIMEOUTS = 10;
 
     private final RaftState state;
@@ -29,7 +29,7 @@ final class Replication {
         for (SortedSet<Long> ids : List.of(membership.voters(), membership.learners())) {
             for (long peer : ids) {
                 if (peer != state.self() && !peers.containsKey(peer)) {
-                    // Figure 2: nextIndex starts behind the leader's last entry, matchIndex at 0.
+                    // Figure 2: nextIndex starts after the leader's last entry, matchIndex at 0.
                     var progress = new Progress(state.config(), state.log().lastIndex() + 1);
                     peers.put(peer, progress);
                     added.add(progress);
@@ -40,8 +40,8 @@ final class Replication {
     }
 
     /**
-     * Forgets removed peers and starts to probe new ones. New peers count as heard at first, so that a member added to
-     * a small group does not cost the leader its majority at once.
+     * Stops tracking removed peers and starts probing new ones. New peers initially count as active, so that adding a
+     * member to a small group does not immediately cost the leader its quorum.
      */
     void onMembershipChanged() {
         peers.keySet().removeIf(peer -> !state.membership().contains(peer));
@@ -52,9 +52,9 @@ final class Replication {
     // ---- sending
 
     /**
-     * Sends every peer the entries that it may get now.
+     * Sends each peer as many entries as its progress allows.
      *
-     * @param evenIfEmpty send a message without entries too, to tell the commit index
+     * @param evenIfEmpty also send an append without entries, to announce the commit index
      */
     void sendAll(boolean evenIfEmpty) {
         peers.forEach((peer, progress) -> send(peer, progress, evenIfEmpty));
@@ -87,9 +87,9 @@ final class Replication {
     }
 
     /**
-     * The peer needs entries that are no longer in memory: has them read from disk. Not for a silent peer, for which
-     * they would be read again and again. A peer with an empty log gets the store, since to apply the whole history
-     * would take longer.
+     * Requests a disk read for a peer that needs entries which are no longer in memory. Inactive peers are skipped,
+     * because the entries would be read repeatedly. A peer with an empty log gets a snapshot, which is faster than
+     * applying the whole log.
      */
     private void readLog(long peer, Progress progress) {
         if (progress.nextIndex() == 1) {
@@ -105,10 +105,7 @@ final class Replication {
         }
     }
 
-    /**
-     * Old entries were read from disk. Sends them if the peer still needs just these. Otherwise decides anew what it
-     * needs.
-     */
+    /** Sends entries read from disk if the peer still needs exactly these. Otherwise reevaluates what it needs. */
     void onLogRead(Event.LogRead read) {
         Progress progress = peers.get(read.peer());
         if (progress == null) {
@@ -130,8 +127,8 @@ final class Replication {
     }
 
     /**
-     * §7: the peer needs entries that are discarded, so it gets the store. Not if it is silent: a transfer is costly
-     * and would only fail.
+     * §7: sends a snapshot to a peer that needs discarded entries. Inactive peers are skipped, because the costly
+     * transfer would fail.
      */
     private void sendSnapshot(long peer, Progress progress) {
         if (progress.recentlyActive()) {
@@ -140,12 +137,12 @@ final class Replication {
         }
     }
 
-    /** §5.2: tells every peer that the leader lives, and how far the entries it holds are committed. */
+    /** §5.2: sends every peer a heartbeat with the index up to which its entries are committed. */
     void heartbeat(long readRound) {
         peers.forEach((peer, progress) -> heartbeat(peer, progress, readRound));
     }
 
-    /** As {@link #heartbeat(long)}, but only to the voters. */
+    /** Like {@link #heartbeat(long)}, but only to the voters. */
     void heartbeatVoters(long readRound) {
         peers.forEach((peer, progress) -> {
             if (state.membership().isVoter(peer)) {
@@ -155,15 +152,14 @@ final class Replication {
     }
 
     private void heartbeat(long peer, Progress progress, long readRound) {
-        // Not the plain commit index: behind matchIndex the peer's log may differ from this one, and the peer
-        // does not check that.
+        // Capped at matchIndex: beyond it the peer's log may differ, and a heartbeat has no consistency check.
         long commitIndex = Math.min(progress.matchIndex(), state.publishableCommitIndex());
         state.send(new Message.Heartbeat(state.self(), peer, state.currentTerm(), commitIndex, readRound));
     }
 
-    // ---- answers
+    // ---- responses
 
-    /** The peer took or rejected entries. */
+    /** Handles a peer's acknowledgement or rejection of an append. */
     void onAppendResponse(AppendEntriesResponse response) {
         Progress progress = peers.get(response.from());
         if (progress == null) {
@@ -185,11 +181,11 @@ final class Replication {
                 response.matchIndex(),
                 state.log().lastIndex());
         progress.onAccepted(response.matchIndex(), state.log().firstIndex());
-        // A peer that could not be sent anything may not know the latest commit index.
+        // A peer whose window was full may have missed the latest commit index.
         send(response.from(), progress, progress.sentCommitIndex() < state.publishableCommitIndex());
     }
 
-    /** The peer answered a heartbeat. Messages that it has not answered may be lost, so they are followed up. */
+    /** Handles a heartbeat response and follows up on unacknowledged messages, which may have been lost. */
     void onHeartbeatResponse(long peer) {
         Progress progress = peers.get(peer);
         if (progress == null) {
@@ -201,8 +197,8 @@ final class Replication {
         if (delivered != null) {
             sendInstall(peer, delivered);
         } else if (progress.mode() == Progress.Mode.REPLICATE && !progress.maySend()) {
-            // The window is full. If its messages were lost, the peer rejects an
-            // empty message behind them, which shows that.
+            // The window is full. If its messages were lost, the peer reveals that by rejecting an empty append that
+            // follows them.
             send(peer, progress, progress.lastSent(), List.of());
         } else if (progress.mode() == Progress.Mode.PROBE
                 || progress.matchIndex() < state.log().lastIndex()) {
@@ -217,15 +213,15 @@ final class Replication {
         }
     }
 
-    /** True if that peer is being sent the store: it will not have the whole log soon. */
+    /** True if a snapshot is being sent to the peer, so that it will not catch up soon. */
     boolean isReceivingSnapshot(long peer) {
         Progress progress = peers.get(peer);
         return progress != null && progress.mode() == Progress.Mode.SNAPSHOT;
     }
 
     /**
-     * A transfer of the store ended (§7). If the store was delivered, tells the peer to install it. Otherwise the peer
-     * is probed again once it answers a heartbeat.
+     * Handles the result of a snapshot transfer (§7). If it was delivered, tells the peer to install it. Otherwise the
+     * peer is probed again after its next heartbeat response.
      */
     void onSnapshotSent(Event.SnapshotSent sent) {
         Progress progress = peers.get(sent.peer());
@@ -253,7 +249,7 @@ final class Replication {
         }
     }
 
-    /** Some peer that answers, or soon will, needs the log behind this index. */
+    /** The lowest index after which an active peer, or one receiving a snapshot, needs the entries. */
     long retainAfterIndex() {
         long from = Long.MAX_VALUE;
         for (Progress progress : peers.values()) {
@@ -280,8 +276,7 @@ final class Replication {
     }
 
     /**
-     * The voter that has most of the log, other than {@code except}. Of equal ones the lowest id; 0 if there is no
-     * voter.
+     * The voter other than {@code except} with the highest match index; ties go to the lowest id. 0 if there is none.
      */
     long mostAdvancedVoter(long except) {
         long best = 0;
@@ -295,13 +290,13 @@ final class Replication {
 
     long matchIndex(long peer) {
         if (peer == state.self()) {
-            return state.durableIndex(); // the leader counts itself like everyone: by what is on disk
+            return state.durableIndex(); // like its peers, the leader counts only durable entries
         }
         Progress progress = peers.get(peer);
         return progress == null ? 0 : progress.matchIndex();
     }
 
-    /** True if a majority was heard since the last call (thesis §6.2). */
+    /** True if a majority has responded since the last call (thesis §6.2). Resets the peers' activity. */
     boolean checkQuorumActive() {
         int active = 0;
         for (long voter : state.membership().voters()) {

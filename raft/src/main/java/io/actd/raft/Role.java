@@ -9,38 +9,39 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * One of the roles of §5.1, with its own data and its own rules. Rules that several roles share are here.
+ * One of the roles of §5.1, with its own state and event handlers. Behavior that several roles share is implemented
+ * here.
  *
- * <p>Each method handles one event and returns the role that the member has afterwards, often the same. A role object
- * that was replaced is never used again, so it lives for one term at most.
+ * <p>Each handler returns the member's next role, which is often the same object. A replaced role object is never
+ * reused, so it lives for one term at most.
  */
 sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     RaftState state();
 
     RoleName name();
 
-    /** The leader of the present term as far as known, 0 if unknown. */
+    /** The leader of the current term, 0 if unknown. */
     long leader();
 
-    /** Leader stickiness: a leader was heard within the minimum election timeout (§6, thesis §4.2.3). */
+    /** Leader stickiness: true if a leader was in contact within the minimum election timeout (§6, thesis §4.2.3). */
     boolean hasCurrentLeader();
 
     Role tick();
 
-    /** A message of the present term; or a pre-vote, or the grant of one. */
+    /** Handles a message of the current term, a pre-vote request, or a granted pre-vote. */
     Role receive(Message message);
 
-    /** Entries, a term or a vote became durable. */
+    /** Called when entries, a term or a vote have become durable. */
     Role onPersisted();
 
-    /** The membership has changed. */
+    /** Called after a conf change or a snapshot is applied. */
     Role onMembershipChanged();
 
     Role propose(Entry.Type type, List<Payload> payloads);
 
     Role readIndex(long readId);
 
-    /** The member leaves this role: answers the requests that only this role could have answered. */
+    /** Called when this role is replaced. Fails the requests that only this role could have completed. */
     void onExit();
 
     /** §5.2: starts an election, with a pre-vote if so configured (thesis §9.6). */
@@ -53,12 +54,12 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
                 : Candidate.startElection(state(), false);
     }
 
-    /** Follows {@code leader} in the present term, 0 if there is none yet. */
+    /** Returns a follower of {@code leader} in the current term; 0 means that the leader is unknown. */
     default Follower follow(long leader) {
         return new Follower(state(), leader, 0);
     }
 
-    /** Only a leader can hand leadership over. */
+    /** Fails the transfer unless this member is the leader. */
     default Role transferLeadership(long to) {
         if (to != 0) {
             state().report(new Effect.TransferEnded(to, false));
@@ -66,39 +67,39 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
         return this;
     }
 
-    /** Only a leader knows how far its peers are. */
+    /** Empty unless this member is the leader. */
     default OptionalLong matchIndex(long member) {
         return OptionalLong.empty();
     }
 
-    /** Only a leader looks after its peers. */
+    /** Only the leader tracks its peers. */
     default void onPeerUnreachable(long peer) {}
 
-    /** Only a leader looks after its peers. */
+    /** Only the leader reads entries for its peers. */
     default void onLogRead(Event.LogRead read) {}
 
-    /** Only a leader looks after its peers. */
+    /** Only the leader sends snapshots. */
     default void onSnapshotSent(Event.SnapshotSent sent) {}
 
-    /** Peers need the log behind this index; only a leader looks after them. */
+    /** Peers need the entries after this index. Only the leader retains entries for them. */
     default long retainAfterIndex() {
         return Long.MAX_VALUE;
     }
 
-    /** The store is installed: a follower tells its leader what it now holds. */
+    /** Called after a snapshot is installed, which a follower acknowledges to its leader. */
     default void onSnapshotInstalled() {}
 
     default void drop(DropReason reason, List<Payload> payloads) {
         state().report(new ProposalDropped(state().self(), reason, payloads));
     }
 
-    /** Answers a request for a vote or a pre-vote; true if it is granted. */
+    /** Responds to a vote or pre-vote request; returns true if it is granted. */
     default boolean handleVoteRequest(RequestVote request) {
         RaftState state = state();
-        // §5.4.1: deny if the own log is more up-to-date than the candidate's.
+        // §5.4.1: deny if the local log is more up-to-date than the candidate's.
         boolean upToDate = request.last().compareTo(state.log().last()) >= 0;
-        // §5.2: one vote per term, first come first served. A pre-vote binds nobody, but asks for a later term (thesis
-        // §9.6).
+        // §5.2: one vote per term, first come first served. A pre-vote is not binding, but must be for a later term
+        // (thesis §9.6).
         boolean canVote = request.preVote()
                 ? request.term() > state.currentTerm()
                 : state.votedFor() == 0 || state.votedFor() == request.from();
@@ -106,7 +107,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
         if (granted && !request.preVote()) {
             state.voteFor(request.from());
         }
-        // A granted pre-vote carries the requested term, any other answer the term of this member.
+        // A granted pre-vote carries the requested term; any other response carries this member's term.
         long term = granted ? request.term() : state.currentTerm();
         state.send(new RequestVoteResponse(state.self(), request.from(), term, request.preVote(), granted));
         return granted;

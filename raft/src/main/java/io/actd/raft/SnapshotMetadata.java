@@ -1,15 +1,17 @@
 package io.actd.raft;
 
 /**
- * The point in the log up to which the store holds everything (§7).
+ * Describes a snapshot: the log position up to which the store holds all entries (§7).
  *
- * @param index last included index, 0 before the first
+ * @param index last included index, 0 if there is none
  * @param term term of that entry
- * @param membership the latest membership as of that index
+ * @param membership the membership as of that index
  */
 public record SnapshotMetadata(long index, long term, Membership membership) {
+    /** Stands for the empty store, before the first entry. */
     public static final SnapshotMetadata NONE = new SnapshotMetadata(0, 0, Membership.EMPTY);
 
+    /** Id of the last included entry. */
     public EntryId id() {
         return new EntryId(term, index);
     }

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the effects of one event by kind, and finally puts them in order. */
+/** Collects the effects of one event by kind and puts them in the order that {@link Step} specifies. */
 final class StepBuilder {
-    /** Effects that the owner must know before anything is written or sent. */
+    /** Effects that the caller must see before anything is written or sent. */
     private final List<Effect> notifications = new ArrayList<>();
 
     private final List<Entry> entries = new ArrayList<>();
@@ -23,15 +23,12 @@ final class StepBuilder {
         sends.add(new Effect.Send(message));
     }
 
-    /** A message that may leave only after everything written so far is durable. */
+    /** Adds a message that may be sent only after all writes so far are durable. */
     void sendAfterPersist(Message message) {
         sendAfterPersist.add(message);
     }
 
-    /**
-     * Asks for work that takes longer than a message: a copy of the store, a read of the disk. It comes after the
-     * messages sent so far.
-     */
+    /** Adds a request for a snapshot transfer or a WAL read, ordered after the messages added so far. */
     void addIoRequest(Effect effect) {
         sends.add(effect);
     }
@@ -53,7 +50,7 @@ final class StepBuilder {
         return new Persist(changed, List.copyOf(entries), last, mustSync, List.copyOf(sendAfterPersist));
     }
 
-    /** Puts the effects in order and empties the builder. */
+    /** Orders the effects and resets the builder. */
     Step build(List<Effect> roleChange, List<Persist> persist, List<Effect> commit) {
         if (notifications.isEmpty()
                 && sends.isEmpty()

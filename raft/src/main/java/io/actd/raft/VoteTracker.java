@@ -3,7 +3,7 @@ package io.actd.raft;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The answers to one election or pre-vote, counted with the present membership. Answers of learners do not count. */
+/** The votes of one election or pre-vote, tallied against the current membership. Votes of learners do not count. */
 final class VoteTracker {
     enum Outcome {
         PENDING,
@@ -13,7 +13,7 @@ final class VoteTracker {
 
     private final Map<Long, Boolean> votes = new HashMap<>();
 
-    /** Records an answer. Only the first answer of a member counts. */
+    /** Records a vote. Only a member's first response counts. */
     void record(long voter, boolean granted) {
         votes.putIfAbsent(voter, granted);
     }
@@ -22,7 +22,7 @@ final class VoteTracker {
         return votes.containsKey(voter);
     }
 
-    /** §5.2: won with a majority; lost when a majority has denied or too few are left. */
+    /** §5.2: won with a majority; lost once a majority is no longer possible. */
     Outcome outcome(Membership membership) {
         int granted = 0;
         int missing = 0;

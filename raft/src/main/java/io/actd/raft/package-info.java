@@ -1,17 +1,17 @@
 /**
- * The rules of Raft: event in, effects out.
+ * The Raft core: events in, effects out.
  *
- * <p>Every event enters through {@link io.actd.raft.Raft#on}. The rules have no clock (they count
- * {@link io.actd.raft.Event.Tick}s), no randomness of their own, no I/O, no logging and no threads. Their owner (the
- * {@code RaftNode} actor, a test, the simulation) feeds events one at a time and carries out the returned effects in their
+ * <p>Every event enters through {@link io.actd.raft.Raft#on}. The core has no clock (it counts
+ * {@link io.actd.raft.Event.Tick}s), no random source of its own, no I/O, no logging and no threads. Its caller (the
+ * {@code RaftNode} actor, a test, the simulation) feeds it one event at a time and executes the returned effects in
  * order.
  *
  * <pre>
- *   Event ──▶ Raft.on ──▶ Step(effects in order)
- *                            Persist   hard state, entries; then send
- *                            Send      needs no durability first
- *                            Commit    entries to apply
- *                            ReadReady linearizable reads may run at this index
+ *  Event ──▶ Raft.on ──▶ Step(effects in order)
+ *                           Persist   hard state, entries; then send
+ *                           Send      depends on no pending write
+ *                           Commit    entries to apply
+ *                           ReadReady linearizable reads may run at this index
  * </pre>
  */
 @NullMarked

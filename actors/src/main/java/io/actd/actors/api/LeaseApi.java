@@ -1,13 +1,19 @@
 package io.actd.actors.api;
 
-/** Renews leases and tells their remaining life, which only the leader knows; any member may be asked. Thread-safe. */
+/**
+ * Renews leases and reports their remaining TTL. Only the leader knows the TTLs, so other members forward these
+ * requests. Thread-safe.
+ */
 public interface LeaseApi {
-    /** Answered with a LeaseKeepAliveResponse (spec L-10 to L-14). */
+    /** Renews a lease and responds with a {@code LeaseKeepAliveResponse} (spec L-10 to L-14). */
     void keepAlive(long leaseId, ResponseCallback callback);
 
-    /** Answered with a LeaseTimeToLiveResponse (spec L-16). */
+    /**
+     * Responds with a {@code LeaseTimeToLiveResponse}, which lists the attached keys if {@code keys} is set (spec
+     * L-16).
+     */
     void timeToLive(long leaseId, boolean keys, ResponseCallback callback);
 
-    /** Answered with a LeaseLeasesResponse (spec L-17). */
+    /** Lists all leases in a {@code LeaseLeasesResponse} (spec L-17). */
     void leases(ResponseCallback callback);
 }

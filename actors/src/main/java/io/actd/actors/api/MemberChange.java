@@ -4,21 +4,26 @@ import io.actd.persistence.state.ConfChanges;
 import io.actd.protocol.api.Member;
 import java.util.List;
 
-/** One change of the cluster's members (spec cluster.md); replicated as an etcd conf change. */
+/** One membership change (spec cluster.md), replicated as an etcd conf change. */
 public sealed interface MemberChange {
-    /** The member that is changed. */
+    /** Id of the affected member. */
     long memberId();
 
-    /** The log entry for this change, a conf change; its answer goes to the request of that id (spec FM-19). */
+    /**
+     * Encodes this change as the data of a conf change entry, whose result completes request {@code requestId} (spec
+     * FM-19).
+     */
     byte[] toEntryData(long requestId);
 
     /**
      * Adds a voter, or a learner if {@code member} is one.
      *
      * @param member id, peer URLs and whether it is a learner (spec M-3)
-     * @param maxLearners largest number of learners, this one included (spec M-5); 0 until the proposing member sets it
+     * @param maxLearners limit on the number of learners, including this one (spec M-5); 0 until the proposing member
+     *     sets it
      */
     record Add(Member member, int maxLearners) implements MemberChange {
+        /** Creates the change without a learner limit, which the proposing member fills in. */
         public Add(Member member) {
             this(member, 0);
         }
@@ -35,10 +40,10 @@ public sealed interface MemberChange {
     }
 
     /**
-     * Replaces a member whose disk was lost by a new member with another disk. The new member becomes a voter as soon
+     * Replaces a member whose disk was lost with a new member on another disk. The new member becomes a voter as soon
      * as it has caught up (ADR 8).
      *
-     * @param replacement the new member, with name and peer URLs of the lost one; its id is the identity of its disk
+     * @param replacement the new member, with the name and peer URLs of the lost one; its id is the id of its disk
      */
     record Replace(long memberId, Member replacement) implements MemberChange {
         @Override
@@ -48,9 +53,10 @@ public sealed interface MemberChange {
     }
 
     /**
-     * Gives an added member its first disk; the member takes part from then on (ADR 8). Refused if it has a disk already.
+     * Binds a newly added member to its first disk, after which it participates (ADR 8). Rejected if it already has a
+     * disk.
      *
-     * @param disk identity of that disk
+     * @param disk id of that disk
      */
     record Bind(long memberId, long disk) implements MemberChange {
         @Override
@@ -59,7 +65,7 @@ public sealed interface MemberChange {
         }
     }
 
-    /** Makes a learner a voter; the leader decides whether it is ready (spec M-10). */
+    /** Promotes a learner to voter if the leader considers it caught up (spec M-10). */
     record Promote(long memberId) implements MemberChange {
         @Override
         public byte[] toEntryData(long requestId) {
@@ -79,7 +85,7 @@ public sealed interface MemberChange {
         }
     }
 
-    /** Removes a member, for ever (spec M-8, H-7). */
+    /** Removes a member permanently (spec M-8, H-7). */
     record Remove(long memberId) implements MemberChange {
         @Override
         public byte[] toEntryData(long requestId) {

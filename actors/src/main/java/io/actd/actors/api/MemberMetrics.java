@@ -1,6 +1,6 @@
 package io.actd.actors.api;
 
-/** Receives the measurements of a member while it works; durations in nanoseconds. Thread-safe and cheap. */
+/** Receives a member's measurements; durations are in nanoseconds. Implementations must be thread-safe and cheap. */
 public interface MemberMetrics {
     /** Ignores every measurement. */
     MemberMetrics NONE = new MemberMetrics() {};
@@ -13,19 +13,25 @@ public interface MemberMetrics {
 
     default void backendCommit(long nanos) {}
 
-    /** @param op as in spec operations.md §8.1, e.g. {@code Put} */
+    /**
+     * Records the result and duration of applying one command.
+     *
+     * @param op the operation's label in spec operations.md §8.1, e.g. {@code Put}
+     */
     default void applied(String op, boolean success, long nanos) {}
 
-    /** This member has begun to install a store sent by the leader, or has ended that. */
+    /** Records that this member has started or finished installing a snapshot from the leader. */
     default void installing(boolean inProgress) {}
 
-    /** This command was applied here, as the entry at that index; its client is answered next. */
+    /**
+     * Records that a request was applied locally as entry {@code index}. Called before its client gets the response.
+     */
     default void applied(long requestId, long index) {}
 
-    /** The log here is durable up to that index. */
+    /** Records that the local log is durable up to {@code index}. */
     default void persisted(long index) {}
 
-    /** Everything up to that index is committed, as far as this member knows. */
+    /** Records that this member knows the log to be committed up to {@code index}. */
     default void committed(long index) {}
 
     default void proposalFailed() {}
@@ -50,22 +56,26 @@ public interface MemberMetrics {
 
     default void compactedRecords(long records) {}
 
-    /** A compaction has finished; {@code nanos} since it began. */
+    /** Records a finished compaction and its total duration. */
     default void compacted(long nanos) {}
 
-    /** Time between a leader's heartbeat and the answer to it. */
+    /** Records the time between a heartbeat to a peer and its response. */
     default void roundTrip(long peer, long nanos) {}
 
-    /** A heartbeat was sent later than it was due. */
+    /** Records that a heartbeat was sent late. */
     default void heartbeatLate() {}
 
-    /** This member promoted a learner, as leader. */
+    /** Records that this member, as leader, promoted a learner. */
     default void learnerPromoted() {}
 
-    /** @param reason the refusal that the client got */
+    /**
+     * Records a failed promotion.
+     *
+     * @param reason text of the error that the client received
+     */
     default void learnerNotPromoted(String reason) {}
 
-    /** Receives the measurements of store copies on their way between members. */
+    /** Returns the metrics for snapshot transfers between members. */
     default SnapshotMetrics snapshots() {
         return SnapshotMetrics.NONE;
     }

@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The peers that are connected to this member, and for how long without a break. A peer is connected while its messages
- * arrive; a member that has nothing else to send sends {@code PeerMessage.Alive} now and then. Thread-safe.
+ * Tracks which peers are connected to this member, and for how long without interruption. A peer counts as connected
+ * while its messages keep arriving; an otherwise idle member periodically sends {@code PeerMessage.Alive}. Thread-safe.
  */
 public final class PeerConnections {
     /**
-     * The times of a peer's first and last message without a break, in nanoseconds of the clock; replaced as a whole.
+     * Clock times of the first and the last message of a peer's current connected period.
      *
-     * @param disconnects how often the peer fell silent before {@code firstNanos}
+     * @param disconnects how often the peer disconnected before {@code firstNanos}
      */
     private record Activity(long firstNanos, long lastNanos, long disconnects) {}
 
@@ -22,39 +22,44 @@ public final class PeerConnections {
     private final Clock clock;
     private final long idleTimeoutNanos;
 
-    /** @param idleTimeout time without a message after which a peer counts as disconnected */
+    /**
+     * Creates a tracker with no connected peers.
+     *
+     * @param idleTimeout time without a message after which a peer counts as disconnected
+     */
     public PeerConnections(Clock clock, Duration idleTimeout) {
         this.clock = clock;
         this.idleTimeoutNanos = idleTimeout.toNanos();
     }
 
-    /** A message of this peer arrived. */
+    /** Records that a message from this peer has arrived. */
     public void recordMessage(long peer) {
         long now = clock.nanoTime();
         var previous = byPeer.get(peer);
-        // Several channels of one peer may write at once, and either result is right.
+        // Several channels of one peer may race here; either result is correct.
         if (previous == null) byPeer.put(peer, new Activity(now, now, 0));
         else if (isIdle(previous, now)) byPeer.put(peer, new Activity(now, now, previous.disconnects() + 1));
         else byPeer.put(peer, new Activity(previous.firstNanos(), now, previous.disconnects()));
     }
 
-    /** This peer said that it stops: it counts as silent until its next message. */
+    /** Records that this peer announced its shutdown. It counts as disconnected until its next message. */
     public void recordShutdown(long peer) {
         long silentSince = clock.nanoTime() - idleTimeoutNanos - 1;
         byPeer.computeIfPresent(
                 peer, (id, recordMessage) -> new Activity(silentSince, silentSince, recordMessage.disconnects()));
     }
 
-    /** Forgets all other peers. */
+    /** Stops tracking all peers that are not in this set. */
     public void retain(Set<Long> peers) {
         byPeer.keySet().retainAll(peers);
     }
 
+    /** Whether a message from this peer has arrived within the idle timeout and it has not shut down since. */
     public boolean isConnected(long peer) {
         return connectedNanos(peer) >= 0;
     }
 
-    /** How long this peer has been connected without a break, in nanoseconds; negative if it is not connected. */
+    /** How long this peer has been connected without interruption, in nanoseconds; negative if it is not connected. */
     public long connectedNanos(long peer) {
         var recordMessage = byPeer.get(peer);
         long now = clock.nanoTime();
@@ -66,7 +71,7 @@ public final class PeerConnections {
         return now - recordMessage.lastNanos() > idleTimeoutNanos;
     }
 
-    /** How often this peer fell silent after it had been connected. */
+    /** How often this peer has disconnected, including a current disconnection. */
     public long disconnects(long peer) {
         var recordMessage = byPeer.get(peer);
         if (recordMessage == null) return 0;
@@ -87,7 +92,7 @@ public final class PeerConnections {
         return result;
     }
 
-    /** How many of these peers have been connected for at least that long. */
+    /** How many of these peers have been connected for at least {@code minNanos}. */
     public int countConnected(Set<Long> peers, long minNanos) {
         int connected = 0;
         for (long peer : peers) {

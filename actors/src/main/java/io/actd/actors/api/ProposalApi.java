@@ -2,21 +2,21 @@ package io.actd.actors.api;
 
 import io.actd.persistence.state.Command;
 
-/** Puts commands into the replicated log. Thread-safe. */
+/** Proposes commands for the replicated log. Thread-safe. */
 public interface ProposalApi {
-    /** A request id never used before by any member (spec FM-41). */
+    /** Returns a request id that no member has used before (spec FM-41). */
     long nextRequestId();
 
     /**
-     * Puts a command into the log and answers when it is applied here. Refused at once if too many commands are under
-     * way (spec OP-90). Refused with a timeout text after T (spec OP-61), although it may still be applied later (P-8).
+     * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending
+     * (spec OP-90). Fails with a timeout error after the request timeout (spec OP-61), although the command may still
+     * be applied later (P-8).
      */
     void propose(Command command, ResponseCallback callback);
 
     /**
-     * As {@link #propose}, but only this member may put the command into the log, and only as leader of that term.
-     * Otherwise it is refused as {@link io.actd.protocol.EtcdError#LEADER_CHANGED}. For commands that no later leader may
-     * carry out.
+     * Like {@link #propose}, but only this member may append the command, and only as leader of {@code term}. Otherwise
+     * it fails with {@link io.actd.protocol.EtcdError#LEADER_CHANGED}. For commands that no later leader may execute.
      */
     void proposeInTerm(long term, Command command, ResponseCallback callback);
 }

@@ -3,7 +3,7 @@ package io.actd.actors.api;
 import io.actd.raft.Effect.RoleName;
 
 /**
- * The state of the Raft group as one member knows it at one moment.
+ * One member's view of the Raft group at one point in time.
  *
  * @param role role of this member
  * @param leader id of the leader, 0 if none is known
@@ -11,12 +11,15 @@ import io.actd.raft.Effect.RoleName;
  * @param commitIndex highest index known to be committed
  */
 public record RaftStatus(RoleName role, long leader, long term, long commitIndex) {
+    /** The status until the WAL is recovered. */
     public static final RaftStatus STARTING = new RaftStatus(RoleName.FOLLOWER, 0, 0, 0);
 
+    /** Whether this member believes that it is the leader; a later term may already exist. */
     public boolean isLeader() {
         return role == RoleName.LEADER;
     }
 
+    /** Whether this member knows a leader, which may be itself. */
     public boolean hasLeader() {
         return leader != 0;
     }

@@ -9,7 +9,7 @@ public interface ReadApi extends StatusApi {
     /** The applied state: serializable reads may use it at any time. */
     StateMachine state();
 
-    /** Runs the task once everything committed before this call is applied here (spec RG-1, RG-3). */
+    /** Runs the task once everything committed before this call is applied locally (spec RG-1, RG-3). */
     void linearizableRead(ReadTask task);
 
     /** Whether this member is a learner, according to the applied state. */
@@ -18,20 +18,23 @@ public interface ReadApi extends StatusApi {
         return !learners.isEmpty() && learners.contains(memberId());
     }
 
-    /** Runs reads that block, such as hashes and histories. */
+    /** The executor for blocking reads, such as hashes and MVCC history. */
     Executor blockingExecutor();
 
-    /** Reads the parts of long answers, a few at a time, so that clients that list everything leave room for the others. */
+    /**
+     * The executor that reads large responses chunk by chunk. Its low parallelism keeps full listings from starving
+     * other clients.
+     */
     default Executor listExecutor() {
         return blockingExecutor();
     }
 
-    /** The memory limits of this member: take from them before holding data that a client asked for. */
+    /** This member's memory budgets. Reserve from them before buffering data for a client. */
     MemoryBudgets memory();
 
-    /** Calls {@code callback} once rows below the compacted revision are removed and that is durable (spec C-3). */
+    /** Runs {@code callback} once the records below the compacted revision are durably removed (spec C-3). */
     void afterCompaction(Runnable callback);
 
-    /** Calls {@code callback}, which must not take long, once everything applied by now is in the store on disk. */
+    /** Runs {@code callback}, which must be quick, once everything applied so far is flushed to the backend. */
     void afterFlush(Runnable callback);
 }

@@ -4,16 +4,17 @@ import io.actd.persistence.state.DeferredResponse;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 
-/** Takes the answer to a request. Called once, on any thread; must neither block nor throw. */
+/** Receives the outcome of a request. Called once, on any thread; must neither block nor throw. */
 @FunctionalInterface
 public interface ResponseCallback {
     void complete(Outcome outcome);
 
     /**
-     * Called instead of {@link #complete} if the response to a command has key-values, which are still in the store. It runs on the
-     * applier's thread directly after the command. This default reads a small response there, and drops a large one.
+     * Called instead of {@link #complete} if the response contains key-values that have yet to be read from the store.
+     * Runs on the applier's thread directly after the command. By default, reads a small response immediately and drops
+     * a large one.
      *
-     * @return what completes the request; the applier runs it once the events of the command are published
+     * @return the action that completes the request, which the applier runs after it has published the command's events
      */
     default Runnable prepare(DeferredResponse response) {
         var outcome =
@@ -21,7 +22,7 @@ public interface ResponseCallback {
         return () -> complete(outcome);
     }
 
-    /** Returns a reply that runs {@code action} before it passes the result on to this one. */
+    /** Returns a callback that runs {@code action} and then delegates to this one. */
     default ResponseCallback precededBy(Runnable action) {
         return new ResponseCallback() {
             @Override

@@ -1,24 +1,28 @@
 package io.actd.actors.api;
 
 /**
- * Receives the measurements of store copies that travel between members; durations in nanoseconds, peers are member
- * ids. Thread-safe and cheap.
+ * Receives measurements of snapshot transfers; durations are in nanoseconds and peers are member ids. Implementations
+ * must be thread-safe and cheap.
  */
 public interface SnapshotMetrics {
     /** Ignores every measurement. */
     SnapshotMetrics NONE = new SnapshotMetrics() {};
 
-    /** A copy to that peer began; {@link #onSendSucceeded} or {@link #onSendFailed} follows. */
+    /** Followed by either {@link #onSendSucceeded} or {@link #onSendFailed}. */
     default void onSendStarted(long peer) {}
 
     default void onSendSucceeded(long peer, long nanos) {}
 
     default void onSendFailed(long peer) {}
 
-    /** A copy from that peer began to arrive; {@link #onReceiveSucceeded} or {@link #onReceiveFailed} follows. */
+    /** Followed by either {@link #onReceiveSucceeded} or {@link #onReceiveFailed}. */
     default void onReceiveStarted(long peer) {}
 
-    /** @param durableNanos the part of {@code nanos} that it took to make the copy durable, the last step */
+    /**
+     * Records a completely received snapshot.
+     *
+     * @param durableNanos the part of {@code nanos} spent on the last step, which makes the snapshot durable
+     */
     default void onReceiveSucceeded(long peer, long nanos, long durableNanos) {}
 
     default void onReceiveFailed(long peer) {}

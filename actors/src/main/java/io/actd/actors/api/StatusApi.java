@@ -10,6 +10,6 @@ public interface StatusApi {
 
     RaftStatus status();
 
-    /** A header with the given revision and this member's ids and term (spec H-1). */
+    /** Returns a response header with the given revision and this member's ids and term (spec H-1). */
     ResponseHeader header(long revision);
 }

@@ -1,6 +1,6 @@
 /**
- * The doors of a running member, which are its interfaces, each for one purpose; and the types they use. Each actor,
- * and the layer that speaks to clients, holds only the doors it needs.
+ * The interfaces of a running member, one per purpose, and the types they use. The actors and the gRPC layer depend
+ * only on the interfaces they need.
  */
 @NullMarked
 package io.actd.actors.api;

@@ -28,36 +28,45 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MVCC applier: applies committed entries in order, publishes their events and answers the waiting clients.
+ * Applies committed entries in order, publishes their events and responds to the waiting clients.
  *
- * <p>Only the {@code RaftNode} sends to it. The limit on proposals also limits the entries that wait here. Applied rows
- * gather in the store's write buffer. The {@link StoreFlusher} writes them to disk every {@link #FLUSH_INTERVAL}, or
- * sooner if there are more than {@link #FLUSH_BYTES}. While {@link Budget#STORE} is full because of a slow disk,
- * applying pauses. A failure stops the member.
+ * <p>Only the {@code RaftNode} sends to it. The proposal limit also bounds the entries queued here. Applied records
+ * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk every {@link #FLUSH_INTERVAL},
+ * or sooner if it exceeds {@link #FLUSH_BYTES}. Applying pauses while a slow disk keeps {@link Budget#STORE} exhausted.
+ * A failure stops the member.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     static final Duration FLUSH_INTERVAL = Duration.ofMillis(100);
 
-    /** Small enough that the rows are gone before the garbage collector moves them to the old generation. */
+    /**
+     * Small enough that buffered records are released before the garbage collector promotes them to the old generation.
+     */
     static final long FLUSH_BYTES = 1 << 20;
 
-    /** Entries applied before their answers are sent, so that the first clients of a large batch wait less. */
+    /** Entries applied before their responses are sent. Keeps the latency of the first clients in a large batch low. */
     private static final int BATCH_ENTRIES = 64;
-    /** Bytes of entries and their rows after which a batch ends sooner. This bounds the events and the rows between two checks of the buffer. */
+    /**
+     * Limit on the bytes of entries and written records per batch. Bounds the events and records between two buffer
+     * checks.
+     */
     private static final long BATCH_BYTES = 1 << 20;
 
+    /** The messages of the applier. */
     public sealed interface Command {}
 
-    /** Committed entries, directly after those sent before. */
+    /** Committed entries that directly follow those sent before. */
     public record Apply(List<Entry> entries) implements Command {}
 
     /**
-     * Use this store from now on. It is newer than every entry sent before, and the log has its mark (§7). It contains
-     * the effects of those entries, but not their answers: clients that still wait for one get a timeout.
+     * Replaces the store with a snapshot that is newer than every entry sent before and is recorded in the WAL (§7). It
+     * contains the effects of those entries but not their responses, so clients that still wait for one time out.
      */
     public record Install(ReceivedSnapshot snapshot) implements Command {}
 
-    /** The present store is corrupt: use this one instead, as soon as every entry that it contains was sent here. */
+    /**
+     * Replaces the corrupt store with this snapshot as soon as all entries that the snapshot contains have been sent
+     * here.
+     */
     public record Replace(ReceivedSnapshot snapshot) implements Command {}
 
     /** Run these reads once {@code index} is applied. */
@@ -73,20 +82,20 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         INSTANCE
     }
 
-    /** Reports to the {@code RaftNode}, which owns the log. */
+    /** Reports to the {@code RaftNode}. */
     public sealed interface Report {}
 
     /**
-     * Everything up to {@code index} is applied.
+     * All entries up to {@code index} are applied.
      *
-     * @param membership the cluster's members from here on, null if no conf change was applied
+     * @param membership the new membership, null if no conf change was applied
      */
     public record AppliedTo(long index, @Nullable Membership membership) implements Report {}
 
-    /** The first entry of this term is applied, and the clients that waited for it or an earlier entry are answered. */
+    /** The first entry of this term is applied, and all requests up to that entry are completed. */
     public record TermStarted(long term) implements Report {}
 
-    /** The store holds everything up to this mark, durably. */
+    /** The store durably holds all entries up to {@code snapshot}. */
     public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
 
     private final ApplierDependencies dependencies;
@@ -98,7 +107,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
-    /** The store that replaces a corrupt one as soon as the entries sent here reach its mark. */
+    /** The snapshot that replaces a corrupt store once the entries sent here reach its index. */
     private @Nullable ReceivedSnapshot replacement;
 
     private Membership membership;
@@ -110,7 +119,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, ApplierDependencies dependencies) {
         super(context);
-        context.setLoggerName(Applier.class); // otherwise a timer chooses the name
+        context.setLoggerName(Applier.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
         this.state = dependencies.state();
         this.pending = dependencies.pending();
@@ -124,6 +133,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         timers.startTimerWithFixedDelay(FlushTick.INSTANCE, FLUSH_INTERVAL);
     }
 
+    /** Creates the applier, which continues from the state machine's applied index. */
     public static Behavior<Command> create(ApplierDependencies dependencies) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, dependencies)));
     }
@@ -137,7 +147,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             case ReadAt read -> onReadAt(read);
             case StoreFlushed flushed -> onStoreFlushed(flushed);
             case FlushTick tick -> flush();
-            case FlusherTerminated terminated -> throw new IllegalStateException("the store keeper has ended");
+            case FlusherTerminated terminated -> throw new IllegalStateException("store flusher terminated");
         }
         return this;
     }
@@ -149,7 +159,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void applyCommitted() {
-        // The store that replaced a corrupt one may already contain the first of these entries.
+        // A snapshot that replaced a corrupt store may already contain some of these entries.
         while (!committed.isEmpty() && committed.peek().index() <= state.appliedIndex()) committed.remove();
         while (!committed.isEmpty() && !isBufferFull() && !state.isCorrupt()) {
             applyBatch();
@@ -163,14 +173,17 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         return flushInProgress && unflushed.isFull();
     }
 
-    /** Applies entries, publishes their events, then answers clients: a new watch never misses an answered write (W-5). */
+    /**
+     * Applies entries, publishes their events, then responds, so that a new watch never misses an acknowledged write
+     * (W-5).
+     */
     private void applyBatch() {
         List<RevisionEvents> events = new ArrayList<>();
         List<LeaseChange> leaseChanges = new ArrayList<>();
         List<Runnable> completions = new ArrayList<>();
         Membership changed = null;
         long startNanos = clock.nanoTime();
-        // A small entry can write much, by a DeleteRange or by ignore_value, so its rows count too.
+        // A small entry can write a lot (DeleteRange, ignore_value), so written records count too.
         long endBytes = state.store().writtenBytes() + BATCH_BYTES;
         for (int i = 0;
                 i < BATCH_ENTRIES && !committed.isEmpty() && state.store().writtenBytes() < endBytes;
@@ -186,7 +199,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
             if (applied.compacted()) flusher.tell(StoreFlusher.CompactionAccepted.INSTANCE);
-            // The Raft rules wait for every conf change, even if it changed nothing (thesis §4.1).
+            // The Raft core waits for every conf change, even one that had no effect (thesis §4.1).
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
         }
         if (changed != null) membership = changed;
@@ -200,7 +213,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         }
     }
 
-    /** Only a member whose client waits reads anything for a response. */
+    /** Only the member whose client is waiting reads the response's key-values. */
     private void prepareResponse(ApplyResult applied, List<Runnable> completions) {
         var outcome = applied.outcome();
         var callback = outcome == null ? null : pending.remove(applied.requestId());
@@ -209,7 +222,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 applied.deferred() == null ? () -> callback.complete(outcome) : callback.prepare(applied.deferred()));
     }
 
-    /** Reports how long this command took; returns the present time. */
+    /** Records how long this command took and returns the current time. */
     private long recordLatency(ApplyResult applied, long startNanos) {
         long now = clock.nanoTime();
         if (!applied.op().isEmpty()) {
@@ -235,7 +248,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void closeSupersededReplacement(ReceivedSnapshot snapshot) {
-        // The next start removes its files.
+        // The next startup deletes its files.
         if (replacement != null && !replacement.equals(snapshot))
             replacement.state().close();
     }
@@ -255,7 +268,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         membership = state.membership();
         term = state.appliedTerm();
         pending.disableRetriesUpTo(term);
-        // The keeper first finishes a flush under way, which still writes to the replaced store.
+        // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
         dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         dependencies.owner().tell(new AppliedTo(state.appliedIndex(), membership));
@@ -273,8 +286,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     /**
-     * Runs waiting reads in order of arrival. Their indices ascend within a term; after a change of term a read may
-     * wait a little longer than it must.
+     * Runs waiting reads in arrival order. Their indices ascend within a term; after a term change a read may wait
+     * slightly longer than necessary.
      */
     private void releaseReads() {
         while (!waitingReads.isEmpty() && waitingReads.peek().index() <= state.appliedIndex()) {

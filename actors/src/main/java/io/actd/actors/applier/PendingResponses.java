@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The replies that wait until their commands are applied here, by request id. Limited in number and in bytes; thread-safe. */
+/**
+ * The requests that wait for their commands to be applied locally, by request id. Bounded in number and bytes.
+ * Thread-safe.
+ */
 public final class PendingResponses {
     private static final class PendingRequest {
         final ResponseCallback callback;
@@ -23,7 +26,7 @@ public final class PendingResponses {
         /** Null if the command must not be proposed again. */
         final @Nullable Command command;
 
-        /** Term in which the command was handed to the Raft rules, 0 while it is not. */
+        /** Term in which the command was submitted to the Raft core, 0 if it is not currently submitted. */
         volatile long term;
 
         PendingRequest(ResponseCallback callback, long receivedNanos, long heldBytes, @Nullable Command command) {
@@ -39,22 +42,26 @@ public final class PendingResponses {
     private final int limit;
     private final MemoryBudgets.Share memory;
 
+    /** Admits at most {@code limit} requests, whose commands count against {@link Budget#PROPOSALS}. */
     public PendingResponses(int limit, MemoryBudgets memory) {
         this.limit = limit;
         this.memory = memory.of(Budget.PROPOSALS);
     }
 
     /**
-     * Keeps a reply until its command is applied. False if too many replies wait already, or their commands take too
-     * much memory.
+     * Registers a request whose command is never proposed again. Returns false if the request or memory limit is
+     * reached.
      *
-     * @param heldBytes memory that the command takes until it is applied
+     * @param heldBytes memory that the command occupies until it is applied
      */
     public boolean add(long requestId, ResponseCallback callback, long nowNanos, long heldBytes) {
         return add(requestId, callback, nowNanos, heldBytes, null);
     }
 
-    /** As {@link #add(long, Reply, long, long)}, for a command that any leader may put into the log. */
+    /**
+     * Like {@link #add(long, ResponseCallback, long, long)}, but a non-null {@code command} may be proposed again to
+     * any leader.
+     */
     public boolean add(
             long requestId, ResponseCallback callback, long nowNanos, long heldBytes, @Nullable Command command) {
         if (size.incrementAndGet() > limit || !memory.tryAcquire(heldBytes)) {
@@ -65,13 +72,13 @@ public final class PendingResponses {
         return true;
     }
 
-    /** Answers this request, if it still waits here. */
+    /** Completes this request if it is still pending. */
     public void complete(long requestId, Outcome outcome) {
         var callback = remove(requestId);
         if (callback != null) callback.complete(outcome);
     }
 
-    /** Returns the reply of a request that still waits here, which the caller must then complete; else null. */
+    /** Removes a request and returns its callback, which the caller must complete; null if it is not pending. */
     @Nullable
     ResponseCallback remove(long requestId) {
         var pending = byRequestId.remove(requestId);
@@ -81,28 +88,28 @@ public final class PendingResponses {
         return pending.callback;
     }
 
-    /** Notes the term in which this command was handed to the Raft rules; 0: it is not handed to them now. */
+    /** Records the term in which this command was submitted to the Raft core; 0 if it is no longer submitted. */
     public void setProposalTerm(long requestId, long term) {
         var pending = byRequestId.get(requestId);
         if (pending != null) pending.term = term;
     }
 
-    /** Whether this request still waits, and its command was last handed to the Raft rules in that term. */
+    /** Whether this request is pending and its command was last submitted in {@code term}. */
     public boolean isProposedIn(long term, long requestId) {
         var pending = byRequestId.get(requestId);
         return pending != null && pending.term == term;
     }
 
-    /** The command, if {@link #isProposedIn} is true and it may be proposed again; else null. */
+    /** Returns the command if {@link #isProposedIn} is true and it may be proposed again; otherwise null. */
     public @Nullable Command retryableCommand(long term, long requestId) {
         var pending = byRequestId.get(requestId);
         return pending != null && pending.term == term ? pending.command : null;
     }
 
     /**
-     * Returns the commands that were lost with leaders of earlier terms, to be proposed again. Call it when an entry of
-     * this term is applied and everything before it is answered. Terms never decrease along the log, so a command of an
-     * earlier term that still waits is in no valid log.
+     * Returns the commands that were lost with leaders of earlier terms and marks them as not submitted. Call it once
+     * an entry of {@code term} is applied and all earlier entries are completed. Terms never decrease along the log, so
+     * a command of an earlier term that is still pending can never be committed.
      */
     public List<Command> takeLostBefore(long term) {
         var lost = new TreeMap<Long, Command>();
@@ -114,7 +121,10 @@ public final class PendingResponses {
         return List.copyOf(lost.values());
     }
 
-    /** Forbids proposing again the commands handed over up to this term: a store was installed that may contain them. */
+    /**
+     * Prevents retries of the commands submitted up to {@code term}, because an installed snapshot may contain their
+     * effects.
+     */
     public void disableRetriesUpTo(long term) {
         byRequestId.replaceAll((requestId, pending) -> pending.term == 0 || pending.term > term
                 ? pending
@@ -122,9 +132,9 @@ public final class PendingResponses {
     }
 
     /**
-     * Refuses every request made before {@code cutoffNanos}; returns how many.
+     * Fails every request received before {@code cutoffNanos} and returns their number.
      *
-     * @param error gives the refusal for a request made at that time
+     * @param error maps the time at which a request was received to its error
      */
     public int expire(long cutoffNanos, LongFunction<EtcdError> error) {
         int expired = 0;
@@ -138,7 +148,7 @@ public final class PendingResponses {
         return expired;
     }
 
-    /** Refuses this request if it was made before {@code cutoffNanos}; true if it no longer waits. */
+    /** Fails this request if it was received before {@code cutoffNanos}. Returns true if it is no longer pending. */
     public boolean expire(long requestId, long cutoffNanos, EtcdError error) {
         var waiting = byRequestId.get(requestId);
         if (waiting != null && waiting.receivedNanos - cutoffNanos >= 0) return false;
@@ -146,11 +156,12 @@ public final class PendingResponses {
         return true;
     }
 
-    /** Refuses every request. */
+    /** Fails every pending request with this error. */
     public void rejectAll(EtcdError error) {
         for (var requestId : byRequestId.keySet()) complete(requestId, Outcome.failure(error));
     }
 
+    /** The number of pending requests. */
     public int size() {
         return size.get();
     }

@@ -3,7 +3,7 @@ package io.actd.actors.applier;
 import io.actd.persistence.state.StateMachine;
 
 /**
- * A store received from the leader, opened and loaded, which is about to replace the member's own.
+ * A snapshot from the leader that is opened, loaded and about to replace the local store.
  *
  * @param name name of its directory
  */

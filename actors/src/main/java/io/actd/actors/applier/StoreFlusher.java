@@ -26,35 +26,37 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Writes the store to disk: flushes the write buffer for the {@link Applier}, and removes compacted rows step by step.
+ * Writes the store to disk: flushes the write buffer for the {@link Applier} and incrementally removes compacted
+ * records.
  *
- * <p>The applier sends at most one {@link Flush} at a time. Compacted rows are removed in small batches with pauses
- * between them, so a flush waits for one batch at most. A replaced store is closed when its last reader has finished,
+ * <p>The applier sends at most one {@link Flush} at a time. Compacted records are removed in small batches with pauses
+ * in between, so a flush waits for one batch at most. A replaced store is closed after its last reader has finished,
  * and then deleted. Runs on the blocking dispatcher. A failure stops the member.
  */
 public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Command> {
+    /** The messages of the flusher. */
     public sealed interface Command {}
 
     /**
-     * Write and sync this cut.
+     * Writes and syncs this flush batch.
      *
-     * @param snapshot the point up to which the store holds the log afterwards
+     * @param snapshot the log position that the backend holds afterwards
      */
     public record Flush(BufferedBackend.Flush batch, SnapshotMetadata snapshot, ActorRef<Flushed> replyTo)
             implements Command {}
 
-    /** A compaction was applied. Its rows are removed after the next flush, when all of them are on disk. */
+    /** A compaction was applied. Its records are removed after the next flush, when all of them are on disk. */
     public enum CompactionAccepted implements Command {
         INSTANCE
     }
 
-    /** Run this when no compaction is pending any more (spec C-3). */
+    /** Runs the callback once no compaction is pending (spec C-3). */
     public record AfterCompaction(Runnable callback) implements Command {}
 
-    /** Run this when the store on disk has every entry up to that index; the applier flushes it soon. */
+    /** Runs the callback once a flush has written all entries up to {@code index}. */
     public record AfterFlush(long index, Runnable callback) implements Command {}
 
-    /** The applier now uses the store of that name: close and delete the one before. */
+    /** The applier has switched to the store in directory {@code name}: closes and deletes the previous one. */
     public record Replaced(StateMachine.LoadedStore previous, String name) implements Command {}
 
     private enum RemoveBatch implements Command {
@@ -63,14 +65,14 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private record Defragmented(@Nullable Throwable failure) implements Command {}
 
-    /** A flush is durable. */
+    /** The response to {@link Flush}: the batch is durable. */
     public record Flushed(SnapshotMetadata snapshot) {}
 
-    /** How a compaction is paced: rows removed at once, and the pause after them. */
+    /** Throttles compaction: the records removed per batch, and the pause after each batch. */
     public record CompactionPacing(int batchRecords, Duration pause) {}
 
     /**
-     * The store that the keeper writes, and the directories of stores.
+     * The state machine to flush, and the directories that hold stores.
      *
      * @param currentName the directory of the store in use
      */
@@ -98,7 +100,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             Clock clock,
             MemberMetrics metrics) {
         super(context);
-        context.setLoggerName(StoreFlusher.class); // otherwise a timer chooses the name
+        context.setLoggerName(StoreFlusher.class); // otherwise Pekko names the logger after the timer
         this.timers = timers;
         this.state = storage.state();
         this.stores = storage.stores();
@@ -106,10 +108,11 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         this.pacing = pacing;
         this.clock = clock;
         this.metrics = metrics;
-        // An interrupted compaction goes on after a restart (spec FM-66).
+        // An interrupted compaction resumes after a restart (spec FM-66).
         beginCompaction();
     }
 
+    /** Creates the flusher, which must be spawned on {@link #dispatcher()}. */
     public static Behavior<Command> create(
             Storage storage, CompactionPacing pacing, Clock clock, MemberMetrics metrics) {
         return Behaviors.setup(context ->
@@ -166,7 +169,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         else waitingForCompaction.add(after.callback());
     }
 
-    /** Closes the old store in another task: its readers may take long, and this actor must not wait for them. */
+    /** Closes the old store in a separate task, because this actor must not wait for slow readers. */
     private void onReplaced(Replaced replaced) {
         var log = getContext().getLog();
         var name = currentName;
@@ -182,11 +185,11 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
             previous.close();
             stores.delete(name);
         } catch (IllegalStateException | UncheckedIOException e) {
-            log.warn("store {} was replaced and is left for the next start to remove", name, e);
+            log.warn("failed to delete replaced store {}; it will be deleted at the next startup", name, e);
         }
     }
 
-    /** Continues the oldest compaction that is flushed and not finished. If there is none, it runs the waiting callbacks. */
+    /** Resumes the oldest flushed, unfinished compaction. If there is none, runs the waiting callbacks. */
     private void beginCompaction() {
         run = state.store().compactionRun();
         if (run != null) {
@@ -216,7 +219,10 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         }
     }
 
-    /** The engine would keep removed rows for long, and they count towards the quota. Another task frees them, so flushes go on. */
+    /**
+     * The engine reclaims removed records late, and they count towards the quota. A separate task frees them, so that
+     * flushes continue.
+     */
     private void defragmentIfNeeded() {
         if (defragmenting || !state.store().isFragmented()) return;
         defragmenting = true;
@@ -229,6 +235,6 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         defragmenting = false;
         if (failure == null) defragmentIfNeeded();
         else if (!(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
-            getContext().getLog().warn("the space of compacted revisions could not be given back", failure);
+            getContext().getLog().warn("failed to defragment after compaction", failure);
     }
 }

@@ -1,4 +1,4 @@
-/** The MVCC applier, and the keeper that writes the store to disk. */
+/** The applier, which applies committed entries, and the flusher, which writes the store to disk. */
 @NullMarked
 package io.actd.actors.applier;
 

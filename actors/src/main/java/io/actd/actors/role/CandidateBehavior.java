@@ -4,7 +4,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Asks for votes, or first for pre-votes (§5.2, thesis §9.6). Holds a bounded number of clients' requests meanwhile.
+ * The behavior during an election or a pre-vote (§5.2, thesis §9.6). Holds a bounded number of client requests
+ * meanwhile.
  */
 final class CandidateBehavior extends RoleBehavior {
     private final EffectExecutor effects;

@@ -9,18 +9,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a leader's messages to its peers, some of them a little later. An append without entries mostly tells no more
- * than the commit index. It is kept back for one to two times {@link #DELAY}, at most one per peer. If entries leave
- * meanwhile, they carry the commit index too, and a message and its answer are saved. A peer that passed on a proposal
- * or asked for a read waits for the commit index, so it gets it at once.
+ * Sends Raft messages to peers, briefly delaying empty appends, which usually only announce the commit index. At most
+ * one per peer is delayed, for one to two times {@link #DELAY}. An append with entries that is sent meanwhile carries
+ * the commit index too, which saves a message and its response. A peer that forwarded a proposal or requested a read
+ * index is waiting for the commit index and gets it immediately.
  *
- * <p>Messages are only delayed, or dropped if a later message to the same peer makes them useless. The rules know
- * nothing of this.
+ * <p>Messages are only delayed, or dropped when a later message to the same peer supersedes them. The Raft core is
+ * unaware of this.
  */
 final class CommitNotifier {
     /**
-     * Longer than a client needs from an answer to its next request. Watchers on a follower may get their events that
-     * much later.
+     * Longer than a client takes from a response to its next request. Watch events on a follower may be delayed by this
+     * much.
      */
     static final Duration DELAY = Duration.ofMillis(1);
 
@@ -28,12 +28,12 @@ final class CommitNotifier {
         /** Highest commit index in the appends sent. */
         long sentCommitIndex;
 
-        /** Index of the last entry that it passed on. */
+        /** Index of the last entry that the peer forwarded. */
         long awaitedIndex;
 
         Message.@Nullable AppendEntries delayed;
 
-        /** Valid only while {@code kept} is set. */
+        /** Valid only while {@code delayed} is set. */
         long delayedSinceNanos;
     }
 
@@ -43,7 +43,11 @@ final class CommitNotifier {
     private final Runnable onDue;
     private boolean timerRunning;
 
-    /** @param onDue run on another thread when {@link #sendDue} is to be called */
+    /**
+     * Creates a notifier that sends to {@code network}.
+     *
+     * @param onDue runs on a timer thread when {@link #sendDue} should be called
+     */
     CommitNotifier(Clock clock, Consumer<Message> network, Runnable onDue) {
         this.clock = clock;
         this.network = network;
@@ -66,12 +70,12 @@ final class CommitNotifier {
         }
     }
 
-    /** The peer passed on proposals. If the leader took them, they end at this index. */
+    /** Records that a peer forwarded proposals which, if they were accepted, end at {@code lastIndex}. */
     void onProposalForwarded(long from, long lastIndex) {
         peer(from).awaitedIndex = lastIndex;
     }
 
-    /** Sends the appends that were kept back long enough. */
+    /** Sends the appends whose delay has elapsed. */
     void sendDue() {
         timerRunning = false;
         long now = clock.nanoTime();
@@ -84,14 +88,14 @@ final class CommitNotifier {
         if (anyDelayed) startTimer();
     }
 
-    /** Sends all appends that were kept back. A member that is about to be removed must hear of it now. */
+    /** Sends all delayed appends immediately, so that a member about to be removed still learns of the commit. */
     void flush() {
         for (var peer : peers.values()) {
             if (peer.delayed != null) sendNow(peer, peer.delayed);
         }
     }
 
-    /** This member leads no longer: drops the appends that were kept back. */
+    /** Drops the delayed appends after this member has lost leadership. */
     void stop() {
         peers.clear();
     }

@@ -4,7 +4,7 @@ import io.actd.actors.api.MemberChange;
 import io.actd.raft.Payload;
 import org.jspecify.annotations.Nullable;
 
-/** A membership change on its way into the log, from a client of this member or passed on by another member. */
+/** A proposed membership change, from a local client or forwarded by a peer. */
 final class ConfChangeProposal implements Payload {
     private final @Nullable MemberChange change;
     private final long requestId;
@@ -18,13 +18,13 @@ final class ConfChangeProposal implements Payload {
         this.receivedNanos = receivedNanos;
     }
 
-    /** A change from this member; its reply goes through {@code PendingResponses}. */
+    /** A change from a local client, whose request waits in {@code PendingResponses}. */
     static ConfChangeProposal local(RaftNode.ChangeMembers request, long nowNanos) {
         byte[] entry = request.change().toEntryData(request.requestId());
         return new ConfChangeProposal(request.change(), request.requestId(), entry, nowNanos);
     }
 
-    /** A change passed on by another member, which answers the client. */
+    /** A change forwarded by a peer, which responds to the client itself. */
     static ConfChangeProposal forwarded(Payload entry, long nowNanos) {
         return new ConfChangeProposal(null, 0, entry.bytes(), nowNanos);
     }
@@ -34,13 +34,13 @@ final class ConfChangeProposal implements Payload {
         return bytes;
     }
 
-    /** Null if another member passed it on. */
+    /** Null if the change was forwarded. */
     @Nullable
     MemberChange change() {
         return change;
     }
 
-    /** Id of the request to answer here, 0 if there is none. */
+    /** Id of the local request, 0 if the change was forwarded. */
     long requestId() {
         return requestId;
     }

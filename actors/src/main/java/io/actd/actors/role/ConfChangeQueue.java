@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Membership changes that wait for their turn. The rules take one at a time (spec M-6), and none while no leader is
- * known. Holds at most {@link #MAX_WAITING} changes, each no longer than the request timeout T.
+ * Membership changes waiting to be proposed. The Raft core accepts one at a time (spec M-6), and none while no leader
+ * is known. Holds at most {@link #MAX_WAITING} changes, each for at most the request timeout.
  */
 final class ConfChangeQueue {
     static final int MAX_WAITING = 64;
@@ -29,7 +29,7 @@ final class ConfChangeQueue {
         else reject(change, EtcdError.TOO_MANY_REQUESTS);
     }
 
-    /** The next change to propose; null if none waits, or if the next one was refused. */
+    /** Removes and returns the next change to propose; null if there is none or it was rejected. */
     @Nullable
     ConfChangeProposal next(Raft raft) {
         var next = waiting.poll();
@@ -41,18 +41,18 @@ final class ConfChangeQueue {
     }
 
     /**
-     * Why this member may not be promoted, null if it may. As a voter, a learner that lags would hold up commits until
-     * it has caught up (spec M-10). Unknown members are refused here, or at the latest when the change is applied.
+     * Returns the error that prevents this promotion, or null. As a voter, a lagging learner would delay commits until
+     * it has caught up (spec M-10). Unknown members are rejected here, or at the latest when the change is applied.
      */
     private @Nullable EtcdError checkPromotion(Raft raft, long memberId) {
         var leaderMatch = raft.matchIndex(self);
-        if (leaderMatch.isEmpty()) return EtcdError.LEADER_CHANGED; // this member led when the client asked
+        if (leaderMatch.isEmpty()) return EtcdError.LEADER_CHANGED; // this member was the leader when the request arrived
         var learnerMatch = raft.matchIndex(memberId);
         if (learnerMatch.isEmpty()) return EtcdError.MEMBER_NOT_FOUND;
         return learnerMatch.getAsLong() < leaderMatch.getAsLong() * 0.9 ? EtcdError.LEARNER_NOT_READY : null;
     }
 
-    /** Puts back a change that the rules did not take. It is the next to be proposed. */
+    /** Returns a change that the Raft core did not accept to the head of the queue. */
     void putBack(ConfChangeProposal change) {
         waiting.addFirst(change);
     }
@@ -61,7 +61,7 @@ final class ConfChangeQueue {
         if (change.requestId() != 0) pending.complete(change.requestId(), Outcome.failure(error));
     }
 
-    /** Refuses the changes requested before that moment, and returns how many. They are in no log. */
+    /** Fails the changes received before {@code cutoffNanos}, which are in no log, and returns their number. */
     int expire(long cutoffNanos, EtcdError error) {
         int before = waiting.size();
         waiting.removeIf(change -> change.requestId() == 0

@@ -4,7 +4,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Follows a leader (§5.2). The rules pass clients' requests on to it; while no leader is known, this member holds them.
+ * The behavior of a follower (§5.2). The Raft core forwards client requests to the leader; they are held while no
+ * leader is known.
  */
 final class FollowerBehavior extends RoleBehavior {
     private final EffectExecutor effects;
@@ -29,7 +30,7 @@ final class FollowerBehavior extends RoleBehavior {
         else effects.batcher().hold(propose.command());
     }
 
-    /** The behaviour for the role the rules are in now. */
+    /** Returns the behavior for the Raft core's current role. */
     Behavior<RaftNode.Command> next() {
         return switch (effects.status().role()) {
             case FOLLOWER -> {

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Batches of proposals that a follower passed on to the leader and has not seen applied. A connection that breaks loses
- * its messages silently, so a lost batch is sent again, unchanged. A leader that has it already drops it
+ * Tracks the proposal batches that a follower has forwarded to the leader and not yet seen applied. A broken connection
+ * loses messages silently, so lost batches are resent unchanged. The leader drops duplicates
  * ({@link ProposalDeduplicator}).
  *
- * <p>The leader takes batches in the order in which they were sent, and they are applied in that order. So a batch is
- * lost if a later one is done before it. It may be lost if no batch was done for a second while it waited.
+ * <p>The leader appends batches in the order in which they were sent, so a batch is lost if a later one completes
+ * first. It is presumed lost if no batch has completed for a second while it waited.
  *
- * <p>Holds ids only; the commands are in {@link PendingResponses}, which bounds them.
+ * <p>Holds only request ids; the commands are in {@link PendingResponses}, which bounds them.
  */
 final class ForwardedProposals {
     private static final long RESEND_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
@@ -48,7 +48,7 @@ final class ForwardedProposals {
     private final PendingResponses pending;
     private final Consumer<RepeatedProposal> network;
     private final Deque<Batch> batches = new ArrayDeque<>();
-    /** When a batch was last seen done. */
+    /** When a batch was last seen to be complete. */
     private long lastCompletionNanos;
 
     ForwardedProposals(long self, PendingResponses pending, Consumer<RepeatedProposal> network) {
@@ -57,15 +57,15 @@ final class ForwardedProposals {
         this.network = network;
     }
 
-    /** This batch is on its way to the leader. */
+    /** Starts tracking a batch that was sent to the leader. */
     void onSent(ForwardedProposal proposal, long nowNanos) {
         if (proposal.type() == Entry.Type.NORMAL && RepeatedProposal.fitsOneMessage(proposal.payloads()))
             batches.addLast(new Batch(proposal, nowNanos));
     }
 
     /**
-     * Handles a batch whose first attempt never left this process. Returns its commands, to be proposed anew; none if
-     * the leader may have them from a later attempt.
+     * Handles a batch whose first attempt never left this process. Returns its commands to be proposed again, or none
+     * if a resend may have reached the leader.
      */
     List<Command> reclaim(ForwardedProposal unsent) {
         var ids = new Batch(unsent, 0).requestIds;
@@ -74,7 +74,7 @@ final class ForwardedProposals {
         return resent ? List.of() : commands(unsent.term(), ids);
     }
 
-    /** All these commands, or none if one of them is done or was proposed in another term. */
+    /** Returns all these commands, or none if any of them has completed or was proposed in another term. */
     private List<Command> commands(long term, long[] requestIds) {
         var commands = new ArrayList<Command>(requestIds.length);
         for (long id : requestIds) {
@@ -85,7 +85,7 @@ final class ForwardedProposals {
         return commands;
     }
 
-    /** Sends lost batches again. */
+    /** Resends lost batches. */
     void tick(RaftStatus status, long nowNanos) {
         boolean laterCompleted = false;
         var lost = new ArrayList<Batch>();
@@ -106,7 +106,7 @@ final class ForwardedProposals {
 
     private void resend(Batch batch, long nowNanos) {
         var commands = commands(batch.term, batch.requestIds);
-        if (commands.isEmpty()) return; // a part is done, so the leader has the whole batch
+        if (commands.isEmpty()) return; // some commands have completed, so the leader has the whole batch
         batch.sentNanos = nowNanos;
         batch.resent = true;
         List<Payload> payloads = List.copyOf(commands);

@@ -9,9 +9,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * Checks that a leader's heartbeats leave in time (spec OP-105), and measures how long the answers take. For each peer
- * only the oldest heartbeat under way is timed. If it is not answered within an election timeout, it counts as lost,
- * not as slow.
+ * Checks that the leader sends heartbeats on time (spec OP-105) and measures their round-trip time. Only the oldest
+ * outstanding heartbeat per peer is timed. Without a response within an election timeout, it counts as lost rather than
+ * slow.
  */
 final class HeartbeatMonitor {
     /** A heartbeat is late after this many intervals. */
@@ -19,7 +19,7 @@ final class HeartbeatMonitor {
 
     private static final class PeerTiming {
         long sentNanos;
-        /** When the timed heartbeat was sent; valid only until it is {@code answered}. */
+        /** When the timed heartbeat was sent; valid only until {@code responded} is set. */
         long timedNanos;
 
         boolean responded = true;
@@ -37,8 +37,10 @@ final class HeartbeatMonitor {
     private final long lostNanos;
 
     /**
+     * Creates a monitor that reports to {@code metrics} and {@code log}.
+     *
      * @param interval time between two heartbeats
-     * @param lossTimeout time after which an unanswered heartbeat counts as lost
+     * @param lossTimeout time after which a heartbeat without a response counts as lost
      */
     HeartbeatMonitor(MemberMetrics metrics, Clock clock, Logger log, Duration interval, Duration lossTimeout) {
         this.metrics = metrics;
@@ -74,7 +76,7 @@ final class HeartbeatMonitor {
         if (nanos <= lostNanos) metrics.roundTrip(response.from(), nanos);
     }
 
-    /** This member leads no longer and sends no heartbeats. */
+    /** Resets all timings after this member has lost leadership. */
     void stop() {
         peers.clear();
     }

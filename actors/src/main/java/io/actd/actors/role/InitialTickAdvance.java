@@ -7,12 +7,12 @@ import java.util.SortedSet;
 import org.slf4j.Logger;
 
 /**
- * Shortens the first election timeout of a member that starts among others. Once two of them are connected and there is
- * still no leader, waiting longer is useless. Applies only during the first five seconds (flag
+ * Shortens the first election timeout after startup. Once two voting peers are connected and there is still no leader,
+ * waiting longer is pointless. Applies only during the first five seconds (flag
  * {@code --initial-election-tick-advance}).
  */
 final class InitialTickAdvance {
-    /** Ticks that remain of the election timeout: a leader that exists has time for that many heartbeats. */
+    /** Ticks left of the election timeout, in which an existing leader can still send heartbeats. */
     private static final int REMAINING_TICKS = 2;
 
     private static final int MIN_PEERS = 2;
@@ -25,8 +25,10 @@ final class InitialTickAdvance {
     private int ticksLeft;
 
     /**
-     * @param advanceTicks ticks to skip, 0 for none
-     * @param windowTicks ticks after the start during which the timeout may be shortened
+     * Creates an instance that advances the election timer at most once.
+     *
+     * @param advanceTicks ticks to skip, 0 to disable
+     * @param windowTicks ticks after startup during which the timeout may be shortened
      */
     InitialTickAdvance(PeerConnections connections, Logger log, long self, int advanceTicks, int windowTicks) {
         this.connections = connections;
@@ -45,7 +47,7 @@ final class InitialTickAdvance {
                 dependencies.connections(), log, dependencies.raft().self(), advanceTicks, windowTicks);
     }
 
-    /** How many ticks to skip now, besides the one that has just passed. More than 0 at most once. */
+    /** Returns the number of extra ticks to feed with the current one. Positive at most once. */
     int ticksToSkip(RaftStatus status, Membership membership) {
         if (ticksLeft == 0) return 0;
         ticksLeft = status.hasLeader() ? 0 : ticksLeft - 1;

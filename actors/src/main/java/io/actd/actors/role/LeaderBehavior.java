@@ -4,7 +4,7 @@ import io.actd.actors.lease.Lessor;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Leads (§5.3): takes clients' requests, and has the lessor work for as long as this member leads. */
+/** The behavior of the leader (§5.3): accepts client requests and keeps the lessor promoted until it steps down. */
 final class LeaderBehavior extends RoleBehavior {
     private final EffectExecutor effects;
 

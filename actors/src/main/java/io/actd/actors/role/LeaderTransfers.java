@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Requests that wait for the end of a leadership transfer, by target member (spec MT-12). */
+/** Requests that wait for the result of a leadership transfer, by target member (spec MT-12). */
 final class LeaderTransfers {
     private final PendingResponses pending;
     private final Map<Long, List<Long>> requestIds = new HashMap<>();
@@ -22,7 +22,7 @@ final class LeaderTransfers {
         requestIds.computeIfAbsent(request.to(), to -> new ArrayList<>()).add(request.requestId());
     }
 
-    /** Answers the requests that wait for this transfer. The header stays absent (spec H-2). */
+    /** Completes the requests that wait for this transfer. The response has no header (spec H-2). */
     void complete(long to, boolean completed) {
         var waiting = requestIds.remove(to);
         if (waiting == null) return;

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Tells the other members twice per election timeout that this one is alive, with its version (spec OP-53) and its peer
- * URLs. Followers would otherwise never hear from each other and could not judge which members are healthy (spec
- * OP-55). A leader tells this only to members it does not hear, since the others get its heartbeats. A member that was
- * away while the leader joined learns its address in no other way.
+ * Announces this member's liveness, version (spec OP-53) and peer URLs to its peers twice per election timeout.
+ * Followers would otherwise never hear from each other and could not tell which members are healthy (spec OP-55).
+ *
+ * <p>A leader announces only to disconnected peers, since the rest receive its heartbeats. A member that was down while
+ * the leader joined has no other way to learn the leader's address.
  */
 final class LivenessAnnouncer {
     private final PeerTransport peers;
@@ -37,7 +38,7 @@ final class LivenessAnnouncer {
         this.self = config.self();
         this.version = dependencies.version();
         this.periodTicks = Math.max(1, config.electionTicks() / 2);
-        // The first message leaves with the first tick: others may be waiting for it.
+        // Announce on the first tick, because peers may be waiting for it.
         this.ticks = periodTicks - 1;
     }
 

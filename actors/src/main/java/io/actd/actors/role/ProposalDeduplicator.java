@@ -9,22 +9,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers which batches of proposals a leader has taken from other members in its term. A member that does not see
- * its batch applied sends it again ({@link ForwardedProposals}). If the leader took it twice, its commands would be executed
- * twice.
+ * Remembers the forwarded proposal batches that the leader has accepted in its term. A follower resends a batch that it
+ * does not see applied ({@link ForwardedProposals}), and accepting it twice would execute its commands twice.
  *
- * <p>The name of a batch is the id of its first command. Memory is bounded: once too much is forgotten to be sure, the
- * leader does not take a repeated batch, and the client waits for its time-out.
+ * <p>A batch is identified by the request id of its first command. Memory is bounded: a resent batch whose id may have
+ * been evicted is dropped, and its clients time out.
  */
 final class ProposalDeduplicator {
-    /** Batches remembered per member: some seconds under full load. */
+    /** Batches remembered per member: a few seconds' worth under full load. */
     static final int MAX_TRACKED_BATCHES = 1 << 14;
 
     private static final class SenderHistory {
         final LinkedHashSet<Long> accepted = new LinkedHashSet<>();
-        /** Batches taken only as repetitions. The first attempt may still come, by an older connection. */
+        /** Batches accepted as resends. Their first attempt may still arrive on an older connection. */
         final Set<Long> acceptedResends = new HashSet<>();
-        /** The highest name that was forgotten. */
+        /** The highest batch id that was evicted. */
         long maxEvictedId = Long.MIN_VALUE;
 
         boolean accept(long batchId) {
@@ -44,7 +43,7 @@ final class ProposalDeduplicator {
     private final Map<Long, SenderHistory> members = new HashMap<>();
     private long term;
 
-    /** False if this batch must not reach the rules. Batches of an old term may pass: the rules drop them. */
+    /** Returns false if the batch must not reach the Raft core: it is a duplicate, or belongs to an earlier term. */
     boolean accept(ForwardedProposal batch, boolean resent) {
         if (batch.term() > term) {
             term = batch.term();

@@ -19,29 +19,30 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Runs Raft for this member: feeds events to the pure rules and carries out their effects in order.
+ * The actor that runs Raft for this member: feeds events to the Raft core and executes its effects in order.
  *
- * <p>This first behaviour only waits for the log; {@link FollowerBehavior}, {@link CandidateBehavior} and {@link LeaderBehavior} follow.
- * Requests of clients are bounded before they reach the mailbox ({@code PendingResponses}, {@code MemberFacade}), messages
- * of peers by their windows. Parent of the {@link WalWriter} and the {@link Applier}: if one of the three fails, all
- * stop and the process ends.
+ * <p>This initial behavior only waits for WAL recovery; {@link FollowerBehavior}, {@link CandidateBehavior} and
+ * {@link LeaderBehavior} follow. Client requests are bounded before they reach the mailbox ({@code PendingResponses},
+ * {@code MemberFacade}), and peer messages by their windows. Parent of the {@link WalWriter} and the {@link Applier}:
+ * if any of the three fails, all stop and the process exits.
  */
 public final class RaftNode extends RoleBehavior {
+    /** The messages of the Raft node. */
     public sealed interface Command {}
 
-    /** A client's command for the log; its reply goes through {@code PendingResponses}. */
+    /** Proposes a client's command. Its request waits in {@code PendingResponses}. */
     public record Propose(io.actd.persistence.state.Command command) implements Command {}
 
-    /** A command that only this member may put into the log, as leader of that term: it is neither held nor passed on. */
+    /** Proposes a command only if this member is the leader of {@code term}. It is neither held nor forwarded. */
     public record ProposeInTerm(long term, io.actd.persistence.state.Command command) implements Shared {}
 
     /**
      * A linearizable read (thesis §6.4).
      *
-     * @param attemptedTerm the term in which a leader was asked without success, 0 if none was
+     * @param attemptedTerm the term of an earlier, unsuccessful attempt; 0 if there was none
      */
     public record Read(ReadTask task, long receivedNanos, long attemptedTerm) implements Command {
-        /** A read that no leader was asked about yet. */
+        /** Creates the first attempt of a read. */
         public Read(ReadTask task, long receivedNanos) {
             this(task, receivedNanos, 0);
         }
@@ -51,40 +52,40 @@ public final class RaftNode extends RoleBehavior {
         }
     }
 
-    /** Commands that every role handles alike, through {@link EffectExecutor}. */
+    /** Commands that all roles handle in the same way. */
     sealed interface Shared extends Command {}
 
-    /** A message of another member. */
+    /** A Raft message from a peer. */
     public record Receive(Message message) implements Shared {}
 
     /** A message to that peer was lost, or the peer is unreachable. */
     public record PeerUnreachable(long peer) implements Shared {}
 
-    /** Proposals that another member passed on before and believes lost. */
+    /** Proposals that a peer forwarded before and presumes lost. */
     public record ProposalResent(Message.ForwardedProposal proposal) implements Shared {}
 
-    /** Proposals that were to be passed on to the leader but never left this process. */
+    /** Proposals that were to be forwarded to the leader but never left this process. */
     public record ProposalUnsent(Message.ForwardedProposal proposal) implements Shared {}
 
-    /** The leader had no room for proposals that this member passed on to it. */
+    /** The leader had no capacity for proposals that this member forwarded. */
     public record ProposalsRejected(PeerMessage.ProposalsRejected rejection) implements Shared {}
 
-    /** That peer stops, in good order. */
+    /** That peer is shutting down gracefully. */
     public record PeerLeft(long peer) implements Shared {}
 
-    /** A change of the membership (spec cluster.md); its reply goes through {@code PendingResponses}. */
+    /** Changes the membership (spec cluster.md). The request waits in {@code PendingResponses}. */
     public record ChangeMembers(MemberChange change, long requestId) implements Shared {}
 
-    /** Hand leadership to that member (spec MT-12); the reply goes through {@code PendingResponses}. */
+    /** Transfers leadership to member {@code to} (spec MT-12). The request waits in {@code PendingResponses}. */
     public record TransferLeadership(long to, long requestId) implements Shared {}
 
-    /** A peer answered the sender of the store. */
+    /** A peer has acknowledged snapshot chunks. */
     public record SnapshotAcknowledged(SnapshotAck ack) implements Shared {}
 
-    /** A peer needs the store, although it has the log: its own is corrupt. */
+    /** Sends a snapshot to a peer whose log is up to date but whose store is corrupt. */
     public record SendSnapshot(long peer) implements Shared {}
 
-    /** The store of this member is corrupt, and this newer one takes its place. */
+    /** Replaces this member's corrupt store with a newer snapshot. */
     public record ReplaceStore(ReceivedSnapshot snapshot) implements Shared {}
 
     record FromSender(SnapshotSender.Finished finished) implements Shared {}
@@ -97,12 +98,12 @@ public final class RaftNode extends RoleBehavior {
 
     record FromApplier(Applier.Report report) implements Shared {}
 
-    /** The messages that were in the mailbox before this one are gathered: hand them to the rules as one batch. */
+    /** Submits the requests that preceded this message in the mailbox to the Raft core as one batch. */
     enum SubmitBatch implements Shared {
         INSTANCE
     }
 
-    /** Appends that {@link CommitNotifier} kept back may be due. */
+    /** Appends that the {@link CommitNotifier} delayed may be due. */
     enum CommitNotificationDue implements Shared {
         INSTANCE
     }
@@ -137,6 +138,7 @@ public final class RaftNode extends RoleBehavior {
                 context.getLog());
     }
 
+    /** Creates the Raft node, which spawns its WAL writer and applier and starts once the WAL is recovered. */
     public static Behavior<Command> create(RaftNodeDependencies dependencies) {
         return Behaviors.setup(context -> new RaftNode(context, dependencies));
     }
@@ -151,7 +153,7 @@ public final class RaftNode extends RoleBehavior {
             case Read read -> effects.batcher().add(read);
             case ChangeMembers change -> effects.hold(change);
             case TransferLeadership transfer -> effects.onTransfer(transfer);
-            // Peers send again. Nothing else can arrive before the log is read.
+            // Peers resend their messages, and nothing else can arrive before the WAL is recovered.
             case Shared ignored -> {}
         }
         return this;
@@ -159,7 +161,8 @@ public final class RaftNode extends RoleBehavior {
 
     private Behavior<Command> onRecovered(WalWriter.Recovered recovered) {
         return Behaviors.withTimers(timers -> {
-            // A fixed delay would add the scheduler's own steps to each tick, about a tenth of every election timeout.
+            // A fixed delay would add the scheduler's granularity to each tick, about a tenth of every election
+            // timeout.
             timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.tick());
             effects.start(recovered);
             return new FollowerBehavior(getContext(), effects).next();

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads that wait for their read index. The rules know each batch of reads by one id. */
+/** Reads that wait for their read index. The Raft core knows each batch of reads by a single id. */
 final class ReadQueue {
-    /** Reads that were asked together, in one term. */
+    /** Reads that were submitted together, in one term. */
     private static final class Batch {
         final List<RaftNode.Read> reads;
         final long term;
@@ -24,16 +24,13 @@ final class ReadQueue {
     private final Map<Long, Batch> pending = new HashMap<>();
     private long lastReadId;
 
-    /** Registers a batch asked in that term; returns its id. */
+    /** Registers a batch submitted in {@code term} and returns its id. */
     long register(List<RaftNode.Read> reads, long term) {
         pending.put(++lastReadId, new Batch(reads, term));
         return lastReadId;
     }
 
-    /**
-     * The read index is known: returns the reads, which may run once it is applied. Empty if they were refused
-     * meanwhile.
-     */
+    /** Removes a batch whose read index is known and returns its tasks; empty if they have expired meanwhile. */
     List<ReadTask> takeReady(long readId) {
         var batch = pending.remove(readId);
         if (batch == null) return List.of();
@@ -42,7 +39,7 @@ final class ReadQueue {
         return tasks;
     }
 
-    /** The rules dropped the batch: returns its reads, marked with the term in which they were asked. */
+    /** Removes a batch that the Raft core dropped and returns its reads, tagged with the term of this attempt. */
     List<RaftNode.Read> takeDropped(long readId) {
         var batch = pending.remove(readId);
         if (batch == null) return List.of();
@@ -51,7 +48,7 @@ final class ReadQueue {
         return reads;
     }
 
-    /** How many batches have waited since before that moment; each is counted once. */
+    /** Counts the batches received before {@code cutoffNanos}; each is counted only once. */
     int countSlow(long cutoffNanos) {
         int slow = 0;
         for (var batch : pending.values()) {
@@ -62,7 +59,7 @@ final class ReadQueue {
         return slow;
     }
 
-    /** Refuses reads asked before that moment; returns how many. */
+    /** Fails the reads received before {@code cutoffNanos} and returns their number. */
     int expire(long cutoffNanos, EtcdError error) {
         int expired = 0;
         var batches = pending.values().iterator();

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gathers clients' requests for the rules. Requests that arrive in one turn become one batch. While no leader is known,
- * proposals are held, at most {@link #MAX_HELD} of them.
+ * Batches client requests for the Raft core: requests that are in the mailbox together form one batch. While no leader
+ * is known, up to {@link #MAX_HELD} proposals are held.
  */
 final class RequestBatcher {
     static final int MAX_HELD = 4096;
@@ -22,7 +22,7 @@ final class RequestBatcher {
     private List<Payload> proposals = new ArrayList<>();
     private List<RaftNode.Read> reads = new ArrayList<>();
     private boolean hasRetriedReads;
-    /** Proposals to be gathered with the next tick. */
+    /** Proposals to add to the batch on the next tick. */
     private final List<Command> deferred = new ArrayList<>();
 
     RequestBatcher(PendingResponses pending, MemberMetrics metrics) {
@@ -38,7 +38,7 @@ final class RequestBatcher {
         reads.add(read);
     }
 
-    /** Keeps a proposal until a leader is known (spec LM-1). */
+    /** Holds a proposal until a leader is known (spec LM-1). */
     void hold(Command command) {
         pending.setProposalTerm(command.requestId(), 0);
         if (proposals.size() < MAX_HELD) proposals.add(command);
@@ -46,8 +46,8 @@ final class RequestBatcher {
     }
 
     /**
-     * Takes back a proposal that is in no log and not on its way to a leader. It is gathered again only with the next
-     * {@link #tick}: at once, a full queue to the leader would keep this actor busy.
+     * Requeues a proposal that is in no log and not in flight to a leader. It waits for the next {@link #tick}, because
+     * immediate retries against a full send queue would keep this actor spinning.
      */
     void defer(Command command) {
         pending.setProposalTerm(command.requestId(), 0);
@@ -59,7 +59,7 @@ final class RequestBatcher {
         deferred.clear();
     }
 
-    /** Takes back a read that the leader did not confirm. */
+    /** Requeues a read that the leader did not confirm. */
     void retry(RaftNode.Read read) {
         reads.add(read);
         hasRetriedReads = true;
@@ -70,7 +70,7 @@ final class RequestBatcher {
         pending.complete(command.requestId(), Outcome.failure(error));
     }
 
-    /** Takes all gathered proposals, to be handed to the rules in this term. */
+    /** Removes and returns all batched proposals, recording that they are submitted in {@code term}. */
     List<Payload> takeProposals(long term) {
         var taken = proposals;
         for (var payload : taken) {
@@ -81,8 +81,8 @@ final class RequestBatcher {
     }
 
     /**
-     * Takes the gathered reads, to be asked in this term. Refuses reads that were asked in another term before: the
-     * leader has changed (spec RG-3).
+     * Removes and returns the batched reads. Rejects those attempted in another term, because the leader has changed
+     * (spec RG-3).
      */
     List<RaftNode.Read> takeReads(long term) {
         var taken = reads;
@@ -98,7 +98,10 @@ final class RequestBatcher {
         return taken;
     }
 
-    /** Refuses gathered proposals made before that moment, which the rules will never see; returns how many. */
+    /**
+     * Fails the batched proposals received before {@code cutoffNanos}, which are then never submitted. Returns their
+     * number.
+     */
     int expireProposals(long cutoffNanos, EtcdError error) {
         int before = proposals.size();
         proposals.removeIf(payload ->
@@ -106,12 +109,12 @@ final class RequestBatcher {
         return before - proposals.size();
     }
 
-    /** Refuses gathered reads asked before that moment; returns how many. */
+    /** Fails the batched reads received before {@code cutoffNanos} and returns their number. */
     int expireReads(long cutoffNanos, EtcdError error) {
         return ReadQueue.expire(reads, cutoffNanos, error);
     }
 
-    /** Announces a batch. False if nothing waits, or if a batch is announced already. */
+    /** Marks a batch as scheduled. Returns false if there are no requests or a batch is already scheduled. */
     boolean scheduleBatch() {
         if (batchScheduled || (proposals.isEmpty() && reads.isEmpty())) return false;
         batchScheduled = true;

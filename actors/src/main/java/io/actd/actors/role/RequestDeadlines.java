@@ -5,8 +5,8 @@ import io.actd.protocol.EtcdError;
 import io.actd.raft.Membership;
 
 /**
- * Refuses requests that have waited for the request timeout T. One sweep each tick handles all of them, so that no
- * request needs a timer.
+ * Fails requests that have exceeded the request timeout. One sweep per tick covers all of them, so no request needs a
+ * timer.
  */
 final class RequestDeadlines {
     /** A read index that takes longer is counted as slow (spec OP-105). */
@@ -33,7 +33,7 @@ final class RequestDeadlines {
                         .toNanos());
     }
 
-    /** The present leader has just become known. */
+    /** Records that a new leader has just become known. */
     void onLeaderElected() {
         timeouts.onLeaderElected(dependencies.environment().clock().nanoTime());
     }
@@ -46,7 +46,7 @@ final class RequestDeadlines {
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
         for (int i = 0; i < lateReads; i++) dependencies.metrics().readIndexFailed();
         int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
-        // Proposals that were never handed to the rules will not be applied (spec LM-1). All others still may be.
+        // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
         if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
         proposals +=
                 dependencies.pending().expire(deadline, asked -> timeouts.classify(asked, now, status, membership));

@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Base of all behaviours of the {@link RaftNode}, which fails if its log writer or its applier fails. */
+/** Base class of the {@link RaftNode}'s behaviors. Fails the node if its WAL writer or its applier fails. */
 abstract class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Command> {
     RoleBehavior(ActorContext<RaftNode.Command> context) {
         super(context);

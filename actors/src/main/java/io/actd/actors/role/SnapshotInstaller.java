@@ -11,9 +11,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Installs a store that the leader has sent (§7). The receiver opens it, its mark is written to the log, then the
- * applier takes it over. One store is installed at a time; of those requested meanwhile only the newest comes next
- * (D18). Until the end the rules hand out no entries, so the applier never gets older ones.
+ * Installs a snapshot received from the leader (§7): the receiver opens it, its metadata is written to the WAL, and
+ * then the applier switches to it. One snapshot is installed at a time; of those requested meanwhile, only the newest
+ * follows (D18). The Raft core emits no entries until installation finishes, so the applier never receives older ones.
  */
 final class SnapshotInstaller {
     private final ActorRef<SnapshotReceiver.Command> receiver;
@@ -49,7 +49,7 @@ final class SnapshotInstaller {
         receiver.tell(new SnapshotReceiver.Open(snapshot, replyTo));
     }
 
-    /** Handles the receiver's answer. Returns an event for the rules, null if there is none. */
+    /** Handles the receiver's response. Returns an event for the Raft core, or null if there is none. */
     @Nullable
     Event onOpenResponse(SnapshotReceiver.OpenResponse response) {
         return switch (response) {
@@ -59,13 +59,16 @@ final class SnapshotInstaller {
                 wal.writeNext();
                 yield null;
             }
-            // The rules still wait for the newer store that they asked for meanwhile.
+            // If a newer snapshot was requested meanwhile, the Raft core keeps waiting for that one.
             case SnapshotReceiver.Unavailable unavailable ->
                 beginNext() ? null : new Event.SnapshotAbandoned(unavailable.metadata());
         };
     }
 
-    /** The log restarts behind the mark, durably: from now on a start finds the new store. */
+    /**
+     * Continues once the WAL durably records the snapshot, so that a restart finds the new store. Returns the event for
+     * the core.
+     */
     Event onPersisted(SnapshotMetadata snapshot) {
         applier.tell(new Applier.Install(Objects.requireNonNull(opened)));
         opened = null;

@@ -7,7 +7,8 @@ import io.actd.raft.Membership;
 import java.util.HashSet;
 
 /**
- * Tells why a proposal was not applied within the request timeout T, as far as this member knows (spec errors.md §6).
+ * Chooses the error for a proposal that was not applied within the request timeout, by its likely cause (spec errors.md
+ * §6).
  */
 final class TimeoutClassifier {
     private final PeerConnections connections;
@@ -15,14 +16,17 @@ final class TimeoutClassifier {
     private final long leaderFailureNanos;
     private long leaderKnownNanos;
 
-    /** @param electionTimeoutNanos a proposal that waited less than two of these for a leader fell into an election */
+    /**
+     * Creates a classifier that blames a leader failure for proposals received less than two election timeouts before
+     * an election.
+     */
     TimeoutClassifier(PeerConnections connections, long self, long electionTimeoutNanos) {
         this.connections = connections;
         this.self = self;
         this.leaderFailureNanos = 2 * electionTimeoutNanos;
     }
 
-    /** The present leader has just become known. */
+    /** Records that a new leader has just become known. */
     void onLeaderElected(long nowNanos) {
         leaderKnownNanos = nowNanos;
     }

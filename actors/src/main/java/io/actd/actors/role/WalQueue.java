@@ -18,18 +18,18 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what must be written to the log on disk. One batch is under way at the {@link WalWriter}, and the next one
- * forms here meanwhile. Messages that may only be sent once a batch is durable wait with it.
+ * Batches WAL writes (group commit). One batch is in flight at the {@link WalWriter} while the next accumulates here.
+ * Messages that depend on a batch are held until it is durable.
  */
 final class WalQueue {
     /**
      * A batch that is being written.
      *
-     * @param lastIds last entry ids, one for each {@link Effect.Persist} in the batch; the rules get them when it is
-     *     durable
-     * @param thenSend messages to send to the peers when it is durable
-     * @param saved the snapshot mark written with it, null if there is none
-     * @param restart the same mark if the log restarts behind it, else null
+     * @param lastIds the last entry id of each {@link Effect.Persist} in the batch, reported to the Raft core once it
+     *     is durable
+     * @param thenSend messages to send once it is durable
+     * @param saved the snapshot metadata written with it, null if none
+     * @param restart the same metadata if the log restarts after that snapshot, otherwise null
      */
     record InFlightBatch(
             List<EntryId> lastIds,
@@ -48,7 +48,7 @@ final class WalQueue {
         @Nullable
         SnapshotMetadata snapshot;
 
-        /** Entries from this index on may be needed from disk by peers. */
+        /** Peers may still need entries from this index on to be read from disk. */
         long keepFromIndex = Long.MAX_VALUE;
 
         boolean restarts;
@@ -72,27 +72,27 @@ final class WalQueue {
     }
 
     private final ActorRef<WalWriter.Append> writer;
-    /** Batches to be written before the forming one, each by itself. */
+    /** Batches to write separately, before the open one. */
     private final Deque<BatchBuilder> sealed = new ArrayDeque<>();
 
     private BatchBuilder open = new BatchBuilder(0);
     private @Nullable InFlightBatch inFlight;
     private long batchId;
-    /** The last hard state that was written or is on its way. */
+    /** The latest hard state, written or queued. */
     private HardState hardState = HardState.ZERO;
     /**
-     * Index of the last installed store. The saved commit index never falls below it, or the mark of that store would
-     * not count.
+     * Index of the last installed snapshot. The saved commit index never drops below it, which would invalidate the
+     * snapshot record.
      */
     private long restartIndex;
-    /** Bytes of the entries added since the last mark. */
+    /** Bytes of the entries added since the last snapshot record. */
     private long bytesSinceSnapshot;
 
     WalQueue(ActorRef<WalWriter.Append> writer) {
         this.writer = writer;
     }
 
-    /** Takes over the state found in the log. */
+    /** Initializes the queue with the state recovered from the WAL. */
     void onRecovered(HardState state, long bytesAfterSnapshot) {
         hardState = state;
         bytesSinceSnapshot = bytesAfterSnapshot;
@@ -101,7 +101,7 @@ final class WalQueue {
     void add(Effect.Persist persist) {
         var entries = open.entries;
         for (var entry : persist.entries()) {
-            // A replaced suffix that was never written need not be written at all.
+            // An overwritten suffix that is still queued need not be written.
             while (!entries.isEmpty() && entries.getLast().index() >= entry.index()) entries.removeLast();
             entries.add(entry);
             bytesSinceSnapshot += entry.sizeBytes();
@@ -116,9 +116,9 @@ final class WalQueue {
     }
 
     /**
-     * Writes a mark: the store holds everything up to it. The log still has the marked entry.
+     * Queues a snapshot record: the store holds all entries up to it. The log still contains the snapshot's last entry.
      *
-     * @param keepFromIndex entries from there on may still be read back
+     * @param keepFromIndex entries from this index on may still be read back
      */
     void add(SnapshotMetadata snapshot, long keepFromIndex) {
         bytesSinceSnapshot = 0;
@@ -128,8 +128,8 @@ final class WalQueue {
     }
 
     /**
-     * A store received from the leader is to be installed: the log restarts behind its mark. Later entries come from a
-     * leader that has the mark, so they never contradict it (Leader Completeness, §5.4).
+     * Queues the record of a snapshot received from the leader, after which the log restarts. Later entries come from a
+     * leader that has the snapshot's entries, so they never conflict with it (Leader Completeness, §5.4).
      */
     void restart(SnapshotMetadata snapshot) {
         if (!open.isEmpty()) sealed.add(open);
@@ -152,7 +152,7 @@ final class WalQueue {
     }
 
     /**
-     * Sends the next batch if the writer is free. A new commit index alone waits for the next batch with more in it.
+     * Sends the next batch if the writer is idle. A commit index change alone waits for a batch that must be synced.
      */
     void writeNext() {
         if (inFlight != null) return;
@@ -166,7 +166,7 @@ final class WalQueue {
         writer.tell(new WalWriter.Append(next.batch(), ++batchId));
     }
 
-    /** The batch under way is durable: returns it and sends the next. */
+    /** Completes and returns the in-flight batch, and sends the next. */
     InFlightBatch onPersisted(long persistedBatchId) {
         var done = inFlight;
         Invariant.check(done != null && persistedBatchId == batchId, "one-batch-under-way", persistedBatchId, batchId);

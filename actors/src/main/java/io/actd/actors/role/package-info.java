@@ -1,4 +1,4 @@
-/** The actor that runs Raft: one behaviour for each role, and the code that carries out effects. */
+/** The actor that runs Raft: one behavior per role, and the classes that execute the Raft core's effects. */
 @NullMarked
 package io.actd.actors.role;
 

@@ -5,7 +5,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.snapshot.SnapshotRestorer;
 import io.actd.raft.SnapshotMetadata;
 
-/** A copy of the store that is being received. */
+/** A snapshot that is being received. */
 final class IncomingSnapshot {
     final SnapshotMetadata metadata;
     final long from;
@@ -32,7 +32,7 @@ final class IncomingSnapshot {
         nextSeq++;
     }
 
-    /** Returns the received store, open. The caller must close it. */
+    /** Returns the open backend with the received data. The caller must close it. */
     Backend takeBackend() {
         closed = true;
         return restorer.takeBackend();

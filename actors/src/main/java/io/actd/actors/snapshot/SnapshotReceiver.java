@@ -30,41 +30,45 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Receives copies of the store from leaders, and loads the last complete copy when the rules want it installed.
+ * Receives snapshots from leaders, and loads the latest complete one when it is to be installed.
  *
- * <p>Senders: the inbox of peers sends {@link Chunk}, the {@code RaftNode} {@link Open}, the {@code CorruptionChecker}
- * {@link OpenLast}. Bounds: one transfer at a time, limited by its sender's window; a newer transfer replaces it (D18).
- * Failures: if a transfer fails, its sender is told and the received part is removed; if this actor fails, the member
- * stops. Runs on the blocking dispatcher.
+ * <p>Senders: the peer message router sends {@link Chunk}, the {@code RaftNode} {@link Open}, the
+ * {@code CorruptionChecker} {@link OpenLast}. Bounds: one transfer at a time, limited by its sender's window; a newer
+ * transfer replaces it (D18). Failures: if a transfer fails, its sender is notified and the partial data is deleted; if
+ * this actor fails, the member stops. Runs on the blocking dispatcher.
  */
 public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotReceiver.Command> {
+    /** The messages of the receiver. */
     public sealed interface Command {}
 
-    /** A slice of a copy arrived. */
+    /** A snapshot chunk has arrived. */
     public record Chunk(SnapshotChunk chunk) implements Command {}
 
-    /** The rules want the store of this mark installed: load it. */
+    /** Loads this snapshot, which the Raft core wants to install. */
     public record Open(SnapshotMetadata metadata, ActorRef<OpenResponse> replyTo) implements Command {}
 
-    /** The member's store is corrupt: load the last copy that arrived whole. Answered only if there is one. */
+    /**
+     * Loads the latest complete snapshot to replace a corrupt store. There is no response unless an unapplied one
+     * exists.
+     */
     public record OpenLast(ActorRef<OpenResponse> replyTo) implements Command {}
 
     private enum Tick implements Command {
         INSTANCE
     }
 
-    /** The answer to {@link Open}. */
+    /** The response to {@link Open} and {@link OpenLast}. */
     public sealed interface OpenResponse {
         SnapshotMetadata metadata();
     }
 
-    /** The store is open. It counts once the log has its mark. */
+    /** The snapshot is loaded. It takes effect once the WAL records it. */
     public record Opened(SnapshotMetadata metadata, ReceivedSnapshot snapshot) implements OpenResponse {}
 
-    /** The store is not here: it did not arrive whole, or a newer one did. */
+    /** The snapshot is incomplete, was superseded by a newer one, or cannot be loaded. */
     public record Unavailable(SnapshotMetadata metadata) implements OpenResponse {}
 
-    /** The parts that the receiver works with. */
+    /** The receiver's collaborators and settings. */
     public record Dependencies(
             PeerIdentity self,
             PeerTransport peers,
@@ -74,34 +78,37 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             SnapshotSettings settings,
             SnapshotMetrics metrics) {}
 
-    /** A copy that arrived whole and is durable. It stays open, since it is likely to be wanted soon. */
+    /** A completely received, durable snapshot. Its backend stays open, since it is likely to be installed soon. */
     private record CompleteSnapshot(SnapshotMetadata metadata, Backend backend) {}
 
     private final Dependencies dependencies;
-    /** The highest transfer id of each sender: other transfers up to that id are over. Cleared after a long silence. */
+    /**
+     * The highest transfer id of each sender; transfers with lower ids are obsolete. Cleared after the idle timeout.
+     */
     private final Map<Long, Long> lastTransferIds = new HashMap<>();
 
     private long lastChunkNanos;
     private @Nullable IncomingSnapshot current;
     private @Nullable CompleteSnapshot complete;
-    /** The store that is open and on its way to the applier. */
+    /** The loaded snapshot that the applier has not installed yet. */
     private @Nullable Opened opened;
 
     private SnapshotReceiver(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context);
-        context.setLoggerName(SnapshotReceiver.class); // with timers the logger would get another name
+        context.setLoggerName(SnapshotReceiver.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
         this.lastChunkNanos = now();
         timers.startTimerWithFixedDelay(
                 Tick.INSTANCE, dependencies.settings().idleTimeout().dividedBy(10));
     }
 
+    /** Creates the receiver, which must be spawned on {@link #dispatcher()}. */
     public static Behavior<Command> create(Dependencies dependencies) {
         return Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new SnapshotReceiver(context, timers, dependencies)));
     }
 
-    /** Where this actor must run: it blocks. */
+    /** The dispatcher for this actor, which blocks. */
     public static DispatcherSelector dispatcher() {
         return StoreFlusher.dispatcher();
     }
@@ -139,16 +146,16 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         } else if (current != null && current.owns(chunk)) {
             accept(current, chunk);
         } else if (chunk.transferId() <= lastTransferIds.getOrDefault(chunk.from(), 0L)) {
-            reject(chunk, "the transfer is over");
+            reject(chunk, "transfer is obsolete");
         } else if (chunk.seq() > 0) {
-            // The first chunk is lost, or this process is newer than the transfer.
+            // The first chunk was lost, or this process started during the transfer.
             acknowledge(chunk, 0, false);
         } else {
             begin(chunk);
         }
     }
 
-    /** True if this copy need not be sent: it is applied, about to be applied, or already here. */
+    /** True if this snapshot need not be sent: it is applied, about to be applied, or already received. */
     private boolean isAvailable(SnapshotMetadata metadata) {
         return isApplied(metadata)
                 || (opened != null && metadata.index() <= opened.metadata().index())
@@ -172,7 +179,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             accept(current, first);
         } catch (UncheckedIOException e) {
             if (current == null) dependencies.metrics().onReceiveFailed(first.from());
-            reject(first, "cannot begin: " + e.getMessage());
+            reject(first, "failed to start receiving: " + e.getMessage());
         }
     }
 
@@ -212,7 +219,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     private void reject(SnapshotChunk chunk, String reason) {
-        log(Level.WARN, chunk.mark(), "refused a part of the store: " + reason);
+        log(Level.WARN, chunk.mark(), "rejected snapshot chunk: " + reason);
         sendAck(chunk, 0, false, reason);
     }
 
@@ -226,7 +233,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     private void onOpen(Open open) {
         var metadata = open.metadata();
         if (opened != null && opened.metadata().id().equals(metadata.id())) {
-            open.replyTo().tell(opened); // it may still wait to replace a corrupt store
+            open.replyTo().tell(opened); // it may still be waiting to replace a corrupt store
             return;
         }
         if (complete == null || !complete.metadata().id().equals(metadata.id())) {
@@ -255,22 +262,23 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                 return new ReceivedSnapshot(StoreDirectories.nameOf(metadata.index()), loaded);
             loaded.close();
         } catch (UncheckedIOException e) {
-            getContext().getLog().error("the store received up to {} cannot be loaded", metadata.index(), e);
+            getContext().getLog().error("failed to load received snapshot at index {}", metadata.index(), e);
             backend.close();
         }
         return null;
     }
 
-    // ---- cleaning up
+    // ---- cleanup
 
     private void onTick() {
         if (opened != null && isApplied(opened.metadata())) opened = null;
         if (complete != null && isApplied(complete.metadata())) removeComplete();
         if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
-            // No late chunk can come by now, and a leader whose clock was set back must be heard again some day.
+            // No delayed chunk can arrive by now, and a leader whose clock was set back must eventually be accepted
+            // again.
             lastTransferIds.clear();
             if (current == null) return;
-            log(Level.INFO, current.metadata, "the leader stopped sending the store");
+            log(Level.INFO, current.metadata, "timed out waiting for snapshot chunk");
             abort(current);
             current = null;
         }
@@ -290,12 +298,12 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         remove(transfer.metadata);
     }
 
-    /** Removes a received store. If that fails, the next start removes it. */
+    /** Deletes a received snapshot. If that fails, the next startup deletes it. */
     private void remove(SnapshotMetadata metadata) {
         try {
             dependencies.stores().delete(StoreDirectories.nameOf(metadata.index()));
         } catch (UncheckedIOException e) {
-            getContext().getLog().warn("what is left of a received store cannot be removed", e);
+            getContext().getLog().warn("failed to delete received snapshot", e);
         }
     }
 

@@ -19,17 +19,18 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Sends one copy of the store to one peer, chunk by chunk.
+ * Sends one snapshot to one peer, chunk by chunk.
  *
- * <p>Senders: its owner {@link SnapshotSenders} passes on the receiver's acknowledgements. Bounds: a window of chunks is under
- * way and kept to be sent again, and the store is read at a limited speed. Failures: if the transfer fails, or the
- * receiver is silent for too long, it ends undelivered, and the rules try again when the peer answers a heartbeat. Runs
- * on the blocking dispatcher.
+ * <p>Senders: {@link SnapshotSenders} forwards the receiver's acknowledgements. Bounds: one window of chunks is in
+ * flight and buffered for resending, and the store is read at a limited rate. Failures: if the transfer fails or the
+ * receiver times out, it is reported as undelivered, and the Raft core retries after the peer's next heartbeat
+ * response. Runs on the blocking dispatcher.
  */
 public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSender.Command> {
+    /** The messages of a sender. */
     public sealed interface Command {}
 
-    /** The receiver answered. */
+    /** An acknowledgement or a failure report from the receiver. */
     public record Acknowledged(SnapshotAck ack) implements Command {}
 
     private enum Tick implements Command {
@@ -40,19 +41,19 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         INSTANCE
     }
 
-    /** A failed transfer is reported a little later, so that the next one does not begin at once. */
+    /** A failed transfer is reported after a delay, so that it is not retried immediately. */
     private enum BackoffElapsed implements Command {
         INSTANCE
     }
 
     /**
-     * The transfer is over. The last message of this actor, sent once.
+     * The result of the transfer. Sent once, as this actor's last message.
      *
-     * @param delivered the peer has the store up to the mark, durably
+     * @param delivered whether the peer has durably stored the snapshot
      */
     public record Finished(long peer, long transferId, SnapshotMetadata metadata, boolean delivered) {}
 
-    /** Timers fire late. The sender may make up for that much of the delay: two steps of the timer. */
+    /** Timers fire late. The sender may catch up on this much delay: two scheduler ticks. */
     private static final long CREDIT_NANOS = Duration.ofMillis(20).toNanos();
 
     private final TimerScheduler<Command> timers;
@@ -83,7 +84,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             boolean throttled,
             ActorRef<Finished> owner) {
         super(context);
-        context.setLoggerName(SnapshotSender.class); // with timers the logger would get another name
+        context.setLoggerName(SnapshotSender.class); // otherwise Pekko names the logger after the timer
         this.timers = timers;
         this.source = source;
         this.settings = source.settings();
@@ -103,8 +104,11 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     }
 
     /**
-     * @param transferId higher than those of all earlier transfers of this member, in earlier processes too
-     * @param throttled send no faster than the settings say, so that clients notice little
+     * Creates a sender that starts the transfer immediately.
+     *
+     * @param transferId higher than the ids of all earlier transfers from this member, including those of earlier
+     *     processes
+     * @param throttled whether to limit the rate as configured, to reduce the impact on clients
      */
     static Behavior<Command> create(
             SnapshotSource source, long peer, long transferId, boolean throttled, ActorRef<Finished> owner) {
@@ -147,8 +151,8 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             try {
                 send(encoder.next(), now);
             } catch (UncheckedIOException e) {
-                getContext().getLog().error("the store can not be read", e);
-                return fail("the store can not be read");
+                getContext().getLog().error("failed to read snapshot from store", e);
+                return fail("store is unreadable");
             }
         }
         return this;
@@ -172,11 +176,11 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             return reportAndStop(true);
         }
         lastAckNanos = now();
-        // The receiver asks for chunks that were acknowledged and dropped: it has restarted.
+        // The receiver requests chunks that it has already acknowledged, so it has restarted.
         boolean receiverRestarted = ack.nextSeq() == 0
                 && !unacknowledged.isEmpty()
                 && unacknowledged.getFirst().seq() > 0;
-        if (receiverRestarted) return fail("the receiver was started anew");
+        if (receiverRestarted) return fail("receiver restarted");
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().seq() < ack.nextSeq()) {
             unacknowledged.removeFirst();
         }
@@ -185,7 +189,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
 
     private Behavior<Command> onTick() {
         long now = now();
-        if (now - lastAckNanos > settings.idleTimeout().toNanos()) return fail("nothing was heard for too long");
+        if (now - lastAckNanos > settings.idleTimeout().toNanos()) return fail("timed out waiting for acknowledgement");
         if (now - Math.max(lastSendNanos, lastAckNanos) > settings.resendAfter().toNanos()) {
             lastSendNanos = now;
             unacknowledged.forEach(source.peers()::send);

@@ -12,8 +12,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The transfers of the store that a leader has under way, at most one per peer. The actor that owns this object is the
- * parent of the senders.
+ * The leader's snapshot transfers in progress, at most one per peer. The actor that owns this object is the senders'
+ * parent.
  */
 public final class SnapshotSenders<C> {
     private record Transfer(long transferId, ActorRef<SnapshotSender.Command> sender) {}
@@ -24,14 +24,15 @@ public final class SnapshotSenders<C> {
     private final ActorRef<SnapshotSender.Finished> finishedAdapter;
     private final Function<SnapshotSender.Finished, C> wrapFinished;
     private final Map<Long, Transfer> running = new HashMap<>();
-    /** When a store was last delivered to a peer. Only recent deliveries are kept. */
+    /** When a snapshot was last delivered to each peer. Only recent deliveries are kept. */
     private final Map<Long, Long> deliveredNanos = new HashMap<>();
 
     private long lastTransferId;
 
     /**
-     * @param wrapFinished makes the message that tells the owner of the end of a transfer; the owner then calls
-     *     {@link #onFinished}
+     * Creates an instance that spawns senders as children of {@code context}.
+     *
+     * @param wrapFinished wraps a transfer's result in a message for the owner, which then calls {@link #onFinished}
      */
     public SnapshotSenders(
             ActorContext<C> context,
@@ -43,14 +44,15 @@ public final class SnapshotSenders<C> {
         this.source = source;
         this.wrapFinished = wrapFinished;
         this.finishedAdapter = context.messageAdapter(SnapshotSender.Finished.class, wrapFinished::apply);
-        // Later processes begin with higher ids, so that a receiver can tell a new transfer from a late chunk.
+        // Later processes start with higher ids, so that a receiver can distinguish a new transfer from a delayed
+        // chunk.
         this.lastTransferId = source.clock().epochMillis() << 16;
     }
 
     /**
-     * Sends the store to that peer. A transfer to it that is under way ends without notice. If the peer got a store
-     * just before, this one is sent at full speed: clients write so much that the log behind the first store was
-     * already gone.
+     * Starts sending a snapshot to the peer, silently canceling any transfer to it. If the peer has only just received
+     * a snapshot, this one is not throttled, because the write load has already pushed the entries after the first out
+     * of the log.
      */
     public void start(long peer) {
         stop(peer);
@@ -63,18 +65,18 @@ public final class SnapshotSenders<C> {
         var behavior = Supervision.stopOnFailure(
                 SnapshotSender.create(source, peer, id, throttled, finishedAdapter), failpoints);
         var sender = context.spawn(behavior, name, StoreFlusher.dispatcher());
-        // Reports a sender that fails or cannot even begin. After a regular end this message is late and ignored.
+        // Reports a sender that crashes or fails to start. After a normal finish this message is stale and ignored.
         context.watchWith(
                 sender, wrapFinished.apply(new SnapshotSender.Finished(peer, id, SnapshotMetadata.NONE, false)));
         running.put(peer, new Transfer(id, sender));
     }
 
-    /** As {@link #start}, unless a transfer to that peer is under way. */
+    /** Like {@link #start}, unless a transfer to that peer is in progress. */
     public void startIfIdle(long peer) {
         if (!running.containsKey(peer)) start(peer);
     }
 
-    /** Passes the answer of a receiver to its sender. Drops it if that transfer is over. */
+    /** Forwards a receiver's acknowledgement to its sender, or drops it if that transfer has finished. */
     public void onAck(SnapshotAck ack) {
         var transfer = running.get(ack.from());
         if (transfer != null && transfer.transferId() == ack.transferId()) {
@@ -82,7 +84,7 @@ public final class SnapshotSenders<C> {
         }
     }
 
-    /** True if this ended a transfer under way; false if the message is late. */
+    /** Removes a finished transfer. Returns false if the message is stale. */
     public boolean onFinished(SnapshotSender.Finished finished) {
         var transfer = running.get(finished.peer());
         if (transfer == null || transfer.transferId() != finished.transferId()) return false;
@@ -92,7 +94,7 @@ public final class SnapshotSenders<C> {
         return true;
     }
 
-    /** This member leads no longer: ends all transfers. */
+    /** Cancels all transfers after this member has lost leadership. */
     public void stopAll() {
         for (var peer : running.keySet().toArray(Long[]::new)) stop(peer);
     }

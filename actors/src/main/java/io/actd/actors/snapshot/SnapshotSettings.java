@@ -4,17 +4,17 @@ import io.actd.persistence.snapshot.SnapshotEncoder;
 import java.time.Duration;
 
 /**
- * Sizes, speeds and times for sending a copy of the store.
+ * Sizes, rates and timeouts of snapshot transfers.
  *
- * @param chunkBytes size of a chunk
- * @param windowChunks chunks under way without an acknowledgement
- * @param bytesPerSecond highest speed at which the leader reads a small store, so that clients notice little
- * @param targetDuration a larger store is read fast enough to be sent in about this time, since the log that follows it
- *     must stay in memory meanwhile; a peer that needs another store that soon after the first gets it at full speed
- * @param rampUp time in which the speed for a large store grows from a sixteenth to its full value, slowly at
- *     first: a peer that needs a whole store has often just started, and its JVM still compiles code while it receives
- * @param resendAfter silence after which unacknowledged chunks are sent again
- * @param idleTimeout silence after which either side gives up a transfer
+ * @param chunkBytes size of a chunk, at least 64
+ * @param windowChunks limit on unacknowledged chunks
+ * @param bytesPerSecond rate at which the leader reads a small store, to limit the impact on clients
+ * @param targetDuration a larger store is read fast enough to be sent in about this time, since the entries after the
+ *     snapshot must stay in memory meanwhile; a peer that needs another snapshot within this time gets it unthrottled
+ * @param rampUp time in which the rate for a large store grows from a sixteenth to its full value, slowly at first: a
+ *     peer that needs a snapshot has often just started, and its JIT compiler is still warming up
+ * @param resendAfter time without an acknowledgement after which chunks are resent
+ * @param idleTimeout time without a message after which either side aborts the transfer
  */
 public record SnapshotSettings(
         int chunkBytes,
@@ -25,11 +25,11 @@ public record SnapshotSettings(
         Duration resendAfter,
         Duration idleTimeout) {
     /**
-     * Longest gentle start, as a part of the time that the transfer takes at full speed. A small store must not wait
-     * long for it.
+     * Limit on the ramp-up, as a fraction of the transfer time at the full rate, so that small stores are not delayed.
      */
     private static final double MAX_RAMP_UP_FRACTION = 1.0 / 6;
 
+    /** The production settings. */
     public static final SnapshotSettings DEFAULTS = new SnapshotSettings(
             SnapshotEncoder.CHUNK_BYTES,
             4,
@@ -41,10 +41,10 @@ public record SnapshotSettings(
 
     public SnapshotSettings {
         if (chunkBytes < 64 || windowChunks < 1 || bytesPerSecond < 1 || !rampUp.isPositive())
-            throw new IllegalArgumentException(chunkBytes + " " + windowChunks + " " + bytesPerSecond);
+            throw new IllegalArgumentException("invalid snapshot settings: chunkBytes=%d windowChunks=%d bytesPerSecond=%d rampUp=%s".formatted(chunkBytes, windowChunks, bytesPerSecond, rampUp));
     }
 
-    /** @param elapsedNanos nanoseconds since the transfer began */
+    /** The interval between two chunks, {@code elapsedNanos} after the transfer started. */
     long nanosPerChunk(long storeBytes, long elapsedNanos) {
         double bytesPerNano = Math.max(bytesPerSecond / 1e9, (double) storeBytes / targetDuration.toNanos());
         double rampUpNanos = Math.min((double) rampUp.toNanos(), storeBytes / bytesPerNano * MAX_RAMP_UP_FRACTION);

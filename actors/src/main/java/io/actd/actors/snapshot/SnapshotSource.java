@@ -7,7 +7,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.snapshot.SnapshotEncoder;
 import io.actd.persistence.state.StateMachine;
 
-/** The parts that all senders of one member share. */
+/** The dependencies that all snapshot senders of one member share. */
 public record SnapshotSource(
         StateMachine state,
         PeerIdentity self,

@@ -1,16 +1,16 @@
 /**
- * Sends the store from the leader to a member that needs entries which the leader no longer has (§7).
+ * Sends a snapshot from the leader to a follower that needs entries which the leader has discarded (§7).
  *
  * <pre>
- *   leader                                           follower
- *   RaftNode ─spawns─▶ SnapshotSender ──chunks──▶ SnapshotReceiver ──▶ StoreBuilder, in a directory of its own
- *      ▲                  │      ▲ ◀──acks────────────┘   │
- *      └──── Ended ───────┘      4 chunks under way       │ Opened, when the rules ask for it
- *   then the rules send InstallSnapshot ─────────▶ RaftNode: mark into the log, then the store to the applier
+ *  leader                                           follower
+ *  RaftNode ─spawns─▶ SnapshotSender ──chunks──▶ SnapshotReceiver ──▶ SnapshotRestorer, in a new directory
+ *     ▲                  │      ▲ ◀──acks────────────┘   │
+ *     └─── Finished ─────┘      4 chunks in flight       │ Opened, when the Raft core requests it
+ *  then the core sends InstallSnapshot ─────────▶ RaftNode: metadata to the WAL, then the store to the applier
  * </pre>
  *
- * Chunks travel on the large-message channel and are read and written on the blocking dispatcher, so that neither a
- * heartbeat nor the applier waits for them.
+ * <p>Chunks travel separately from heartbeats and are read and written on the blocking dispatcher, so they delay
+ * neither heartbeats nor the applier.
  */
 @NullMarked
 package io.actd.actors.snapshot;

@@ -9,8 +9,9 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Decides what happens when an actor throws. An actor may survive an exception. A broken invariant or any other error
- * always ends it, and no actor of a member ends alone: its guardian watches it and stops, and the process ends.
+ * The supervision strategies of a member's actors. An actor may survive an exception, but an invariant violation or any
+ * other {@link Error} always stops it. The guardian watches its children, so a stopped actor stops the member and the
+ * process exits.
  *
  * <p>If failpoints are armed when an actor starts, it hits the failpoint {@code actor-NAME} after each message.
  */
@@ -19,19 +20,19 @@ public final class Supervision {
 
     private Supervision() {}
 
-    /** For an actor that writes to a disk or holds state found nowhere else: any exception ends it. */
+    /** Stops the actor on any exception. For actors that write to disk or hold state that cannot be rebuilt. */
     public static <T> Behavior<T> stopOnFailure(Behavior<T> behavior, Failpoints failpoints) {
         return failpoints.isArmed()
                 ? Behaviors.intercept(() -> new FailpointInterceptor<T>(failpoints), behavior)
                 : behavior;
     }
 
-    /** For an actor that can rebuild its state from the applied state: it restarts after an exception. */
+    /** Restarts the actor after an exception. For actors that can rebuild their state from the applied state. */
     public static <T> Behavior<T> restartOnFailure(Behavior<T> behavior, Failpoints failpoints) {
         return supervise(behavior, failpoints, SupervisorStrategy.restart());
     }
 
-    /** For an actor whose messages are repeated or followed by newer ones: it drops the message at hand and goes on. */
+    /** Drops the failed message and continues. For actors whose messages are resent or superseded by newer ones. */
     public static <T> Behavior<T> resumeOnFailure(Behavior<T> behavior, Failpoints failpoints) {
         return supervise(behavior, failpoints, SupervisorStrategy.resume());
     }
@@ -44,7 +45,7 @@ public final class Supervision {
     private static final class FailpointInterceptor<T> extends BehaviorInterceptor<T, T> {
         private final Failpoints failpoints;
 
-        @SuppressWarnings("unchecked") // it only decides which messages come here: all
+        @SuppressWarnings("unchecked") // the class only selects the messages to intercept: all of them
         private FailpointInterceptor(Failpoints failpoints) {
             super((Class<T>) Object.class);
             this.failpoints = failpoints;

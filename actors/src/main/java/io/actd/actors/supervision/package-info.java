@@ -1,4 +1,4 @@
-/** Supervision: decides whether a failed actor goes on or the whole member stops. */
+/** Decides whether a failed actor resumes, restarts, or stops the whole member. */
 @NullMarked
 package io.actd.actors.supervision;
 

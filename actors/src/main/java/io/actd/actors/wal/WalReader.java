@@ -17,12 +17,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Reads entries from the log on disk that a peer needs and the leader no longer has in memory.
+ * Reads entries from the WAL that a peer needs and the leader no longer has in memory.
  *
- * <p>Only the {@code RaftNode} sends to it: for each peer one {@link Read} at a time, of at most one message's length. If
- * entries can not be read the answer is empty, and the leader sends the peer its store instead. Blocks.
+ * <p>Only the {@code RaftNode} sends to it: one {@link Read} per peer at a time, of at most one message's size. If the
+ * entries cannot be read, the response is empty and the leader sends a snapshot instead. Runs on the blocking
+ * dispatcher.
  */
 public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
+    /** Reads the requested entries. Always gets exactly one response. */
     public record Read(Effect.ReadLog request, ActorRef<Event.LogRead> replyTo) {}
 
     private final WalEntryReader log;
@@ -32,6 +34,7 @@ public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
         this.log = new WalEntryReader(wal);
     }
 
+    /** Creates the reader, which must be spawned on {@link #dispatcher()}. */
     public static Behavior<Read> create(Wal wal) {
         return Behaviors.setup(context -> new WalReader(context, wal));
     }
@@ -52,7 +55,7 @@ public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
             var result = log.read(request.fromIndex(), request.toIndex(), request.maxBytes());
             return new Event.LogRead(request.peer(), result.previous(), result.entries());
         } catch (IOException | CorruptWalException e) {
-            getContext().getLog().warn("cannot read the log from entry {} on", request.fromIndex(), e);
+            getContext().getLog().warn("failed to read WAL entries from index {}", request.fromIndex(), e);
             return new Event.LogRead(request.peer(), EntryId.ZERO, List.of());
         }
     }

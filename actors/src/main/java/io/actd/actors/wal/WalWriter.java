@@ -21,27 +21,26 @@ import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * Makes log records durable, one batch at a time and with one sync each.
+ * Makes WAL records durable, one batch at a time and with one sync per batch.
  *
- * <p>Only the {@code RaftNode} sends to it, one {@link Append} at a time. It gathers the next batch meanwhile, so nothing
- * queues here. If a batch can not be written, this actor stops and the member with it: after a failed sync the content of the
- * disk is unknown.
+ * <p>Only the {@code RaftNode} sends to it, one {@link Append} at a time, so nothing queues here. If a batch cannot be
+ * written, this actor and the member stop, because the disk's content is unknown after a failed sync.
  */
 public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalBatch, WalWriter.Replay> {
     /**
-     * Make this batch durable.
+     * Makes this batch durable.
      *
      * @param batchId echoed in {@link Persisted}
      */
     public record Append(WalBatch batch, long batchId) {}
 
-    /** Reports to the {@code RaftNode}, which owns the log. */
+    /** Reports to the {@code RaftNode}. */
     public sealed interface Event {}
 
-    /** The log as it was read from disk; sent once, as the first report. */
+    /** The log as recovered from disk. Sent once, as the first report. */
     public record Recovered(HardState hardState, SnapshotMetadata snapshot, List<Entry> entries) implements Event {}
 
-    /** The batch of that ticket is durable. */
+    /** The batch with this id is durable. */
     public record Persisted(long batchId) implements Event {}
 
     private final ActorRef<Event> owner;
@@ -51,6 +50,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
         this.owner = owner;
     }
 
+    /** Creates the writer, which replays the WAL and then sends {@link Recovered} to {@code owner}. */
     public static Behavior<Append> create(ActorRef<Event> owner) {
         return Behaviors.setup(context -> new WalWriter(owner));
     }
@@ -67,7 +67,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
 
     @Override
     public Recovery recovery() {
-        // The store takes the place of Pekko's snapshots; only the log has to be read.
+        // The store replaces Pekko's snapshots; only the journal has to be replayed.
         return Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none());
     }
 
@@ -103,7 +103,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
         return Optional.of(8);
     }
 
-    /** Gathers the log while it is replayed. Afterwards it holds nothing, because the Raft rules keep the log in memory. */
+    /** Collects the log during replay. Holds nothing afterwards, because the Raft core keeps the log in memory. */
     public static final class Replay {
         private List<Entry> entries = new ArrayList<>();
         private HardState hardState = HardState.ZERO;

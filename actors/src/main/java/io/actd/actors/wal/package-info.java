@@ -1,4 +1,4 @@
-/** The actors that write the log to disk and read it back. */
+/** The actors that write the WAL and read it back. */
 @NullMarked
 package io.actd.actors.wal;
 

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * A named condition that must always hold. It is checked in production too: a stopped member is better than a lying
- * one.
+ * Checks named conditions that must always hold. The checks also run in production, because a stopped member is better
+ * than one that returns wrong results.
  *
- * <p>Every name used here is listed in {@code docs/design/invariants.md}; a test compares the two.
+ * <p>Every name is listed in {@code docs/design/invariants.md}; a test compares that list with the code.
  */
 public final class Invariant {
     private static volatile Consumer<ViolationError> violationHandler = violation -> {};
@@ -15,8 +15,8 @@ public final class Invariant {
     private Invariant() {}
 
     /**
-     * Sets an action that runs before a {@link ViolationError} is thrown. A server process ends itself in it, so that no
-     * stream, future or thread can hide the error. Without an action the error only reaches the caller.
+     * Sets a handler that runs before a {@link ViolationError} is thrown. The server exits from it, so that no stream,
+     * future or thread can swallow the error. Without a handler the error only reaches the caller.
      */
     public static void setViolationHandler(Consumer<ViolationError> handler) {
         violationHandler = handler;
@@ -28,7 +28,7 @@ public final class Invariant {
         return violation;
     }
 
-    /** Thrown when a condition does not hold. No code recovers from it; the process ends. */
+    /** Thrown when an invariant does not hold. No code recovers from it; the process exits. */
     public static final class ViolationError extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -50,7 +50,7 @@ public final class Invariant {
         }
     }
 
-    /** As {@link #check(boolean, String, Object...)} for two numbers, without boxing while the condition holds. */
+    /** Like {@link #check(boolean, String, Object...)} for two numbers, without boxing while the condition holds. */
     public static void check(boolean condition, String name, long a, long b) {
         if (!condition) {
             throw violation("invariant " + name + " broken: [" + a + ", " + b + "]");
