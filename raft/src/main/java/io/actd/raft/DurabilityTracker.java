@@ -81,6 +81,6 @@ final class DurabilityTracker {
                 return;
             }
         }
-        Invariant.check(false, "persisted-was-asked", last);
+        Invariant.check(false, "persisted-was-requested", last);
     }
 }

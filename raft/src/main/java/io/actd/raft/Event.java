@@ -20,7 +20,8 @@ public sealed interface Event {
     record Propose(Entry.Type type, List<Payload> payloads) implements Event {
         public Propose {
             if (payloads.isEmpty() || (type == Entry.Type.CONF_CHANGE && payloads.size() > 1)) {
-                throw new IllegalArgumentException("expected one conf change or at least one command, got " + payloads.size());
+                throw new IllegalArgumentException(
+                        "expected one conf change or at least one command, got " + payloads.size());
             }
         }
     }

@@ -53,7 +53,7 @@ final class PreCandidate implements Role {
             return campaign();
         }
         requestMissingVotes(); // a voter that still hears the old leader does not respond, but that may change soon
-                               // longer
+        // longer
         return this;
     }
 

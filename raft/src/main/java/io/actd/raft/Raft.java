@@ -48,7 +48,8 @@ public final class Raft {
                 }
             }
             case Event.Compact compact -> {
-                saveCommit = true; // a snapshot record is valid only if the saved commit index has reached it (spec FM-29)
+                saveCommit =
+                        true; // a snapshot record is valid only if the saved commit index has reached it (spec FM-29)
                 state.compact(compact, role.retainAfterIndex());
             }
             case Event.LogRead read -> role.onLogRead(read);

@@ -34,32 +34,104 @@ public record RaftConfig(
             throw new IllegalArgumentException("electionTicks must exceed heartbeatTicks");
     }
 
-    /** Settings without a limit for the log in memory. */
-    public RaftConfig(
-            long self,
-            int electionTicks,
-            int heartbeatTicks,
-            boolean preVote,
-            boolean checkQuorum,
-            int maxInflightMessages,
-            long maxInflightBytes,
-            int maxMessageBytes,
-            long maxUncommittedBytes) {
-        this(
-                self,
-                electionTicks,
-                heartbeatTicks,
-                preVote,
-                checkQuorum,
-                maxInflightMessages,
-                maxInflightBytes,
-                maxMessageBytes,
-                maxUncommittedBytes,
-                Long.MAX_VALUE);
+    /** Returns the default settings for member {@code self}. */
+    public static RaftConfig of(long self) {
+        return builder(self).build();
     }
 
-    /** The defaults of etcd: election 10 ticks, heartbeat 1 tick, pre-vote and check-quorum on. */
-    public static RaftConfig of(long self) {
-        return new RaftConfig(self, 10, 1, true, true, 512, 8 << 20, 1 << 20, 1L << 28);
+    /** Returns a builder for member {@code self}, initialized with the defaults. */
+    public static Builder builder(long self) {
+        return new Builder(self);
+    }
+
+    /** Builds a {@link RaftConfig}. The defaults for timing, pre-vote and check-quorum are etcd's. */
+    public static final class Builder {
+        private final long self;
+        private int electionTicks = 10;
+        private int heartbeatTicks = 1;
+        private boolean preVote = true;
+        private boolean checkQuorum = true;
+        private int maxInflightMessages = 512;
+        private long maxInflightBytes = 8 << 20;
+        private int maxMessageBytes = 1 << 20;
+        private long maxUncommittedBytes = 1 << 28;
+        private long maxLogBytes = Long.MAX_VALUE;
+
+        private Builder(long self) {
+            this.self = self;
+        }
+
+        /** Sets {@link RaftConfig#electionTicks()}; the default is 10 ticks. */
+        public Builder electionTicks(int value) {
+            electionTicks = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#heartbeatTicks()}; the default is 1 tick. */
+        public Builder heartbeatTicks(int value) {
+            heartbeatTicks = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#preVote()}; the default is true. */
+        public Builder preVote(boolean value) {
+            preVote = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#checkQuorum()}; the default is true. */
+        public Builder checkQuorum(boolean value) {
+            checkQuorum = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#maxInflightMessages()}; the default is 512. */
+        public Builder maxInflightMessages(int value) {
+            maxInflightMessages = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#maxInflightBytes()}; the default is 8 MiB. */
+        public Builder maxInflightBytes(long value) {
+            maxInflightBytes = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#maxMessageBytes()}; the default is 1 MiB. */
+        public Builder maxMessageBytes(int value) {
+            maxMessageBytes = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#maxUncommittedBytes()}; the default is 256 MiB. */
+        public Builder maxUncommittedBytes(long value) {
+            maxUncommittedBytes = value;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#maxLogBytes()}; the default is unlimited. */
+        public Builder maxLogBytes(long value) {
+            maxLogBytes = value;
+            return this;
+        }
+
+        /**
+         * Returns the settings.
+         *
+         * @throws IllegalArgumentException if the member id is 0 or the tick counts are out of range
+         */
+        public RaftConfig build() {
+            return new RaftConfig(
+                    self,
+                    electionTicks,
+                    heartbeatTicks,
+                    preVote,
+                    checkQuorum,
+                    maxInflightMessages,
+                    maxInflightBytes,
+                    maxMessageBytes,
+                    maxUncommittedBytes,
+                    maxLogBytes);
+        }
     }
 }

@@ -76,7 +76,7 @@ final class RaftLog {
         EntryId last = last();
         for (Entry entry : newEntries) {
             Invariant.check(entry.index() == last.index() + 1, "log-without-gap", entry.index(), last.index());
-            Invariant.check(entry.term() >= last.term(), "log-terms-never-fall", entry.term(), last.term());
+            Invariant.check(entry.term() >= last.term(), "log-terms-monotonic", entry.term(), last.term());
             if (entry.type() == Entry.Type.CONF_CHANGE) {
                 confChanges.addLast(entry.index());
             }

@@ -62,7 +62,7 @@ final class RaftState {
         membershipIndex = recovered.appliedIndex();
         Invariant.check(
                 applyingIndex >= recovered.snapshot().index(),
-                "applied-from-mark",
+                "applied-covers-snapshot",
                 applyingIndex,
                 log.start().index());
         Invariant.check(commitIndex <= log.lastIndex(), "commit-within-log", commitIndex, log.lastIndex());
@@ -235,7 +235,7 @@ final class RaftState {
     }
 
     void onApplied(long index) {
-        Invariant.check(index <= applyingIndex, "applied-within-handed-out", index, applyingIndex);
+        Invariant.check(index <= applyingIndex, "applied-only-committed", index, applyingIndex);
     }
 
     // ---- snapshots

@@ -6,9 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * The leader's disk stands still for an election timeout (10 ticks) while the disks of the others do not (faults 15).
- */
+/** The leader's disk stalls for an election timeout (10 ticks) while its peers' disks make progress (faults 15). */
 class DiskStallDetectorTest {
     private static final int TIMEOUT = 10;
 
@@ -54,7 +52,7 @@ class DiskStallDetectorTest {
         assertEquals(List.of(), transferees());
     }
 
-    /** All disks are slow, and the others only began earlier. No other member could write a vote in time either. */
+    /** All disks are slow and the peers merely started earlier. None of them could persist a vote in time either. */
     @Test
     void peersLackNewerEntries_keepsLeadership() {
         entry();

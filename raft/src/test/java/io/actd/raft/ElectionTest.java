@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** §5.1, §5.2, §5.4.1 of the Raft paper, pre-vote and check-quorum of the thesis: one test for each sentence. */
+/** §5.1, §5.2 and §5.4.1 of the Raft paper, and pre-vote and check-quorum from the thesis: one test per statement. */
 class ElectionTest {
     // §5.1: if one server's current term is smaller than the other's, it updates its term to the larger value.
     @Test
@@ -54,7 +54,7 @@ class ElectionTest {
         assertEquals(5, node.lastSent(RequestVoteResponse.class).term());
     }
 
-    // §5.1: current terms are exchanged whenever servers communicate; late answers change nothing.
+    // §5.1: current terms are exchanged whenever servers communicate; stale responses change nothing.
     @Test
     void staleResponse_isIgnored() {
         var node = SingleNodeFixture.leader().receive(new AppendEntriesResponse(2, 1, 0, 77, false, EntryId.ZERO));
@@ -93,7 +93,7 @@ class ElectionTest {
         assertEquals(RoleName.CANDIDATE, node.tick(10).raft.role());
     }
 
-    // §5.2: to begin an election, a follower increments its term, votes for itself and asks the others.
+    // §5.2: to begin an election, a follower increments its term, votes for itself and requests votes.
     @Test
     void electionStarts_incrementsTermAndRequestsVotes() {
         var node = SingleNodeFixture.of(
@@ -176,7 +176,7 @@ class ElectionTest {
         assertEquals(2, node.tick(10).raft.currentTerm());
     }
 
-    // Not in the paper: a denial shows that the vote is split. Then the next attempt comes early.
+    // Not in the paper: a denial indicates a split vote, so the next attempt starts early.
     @Test
     void voteDenied_retriesWithinHalfAnElectionTimeout() {
         var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
@@ -254,7 +254,7 @@ class ElectionTest {
         assertEquals(7, node.raft.currentTerm());
     }
 
-    // Thesis §4.2.3: unless the leader itself asked for the election (leadership transfer).
+    // Thesis §4.2.3: unless the leader requested the election (leadership transfer).
     @Test
     void recentLeaderContact_transferVoteIsGranted() {
         var node = SingleNodeFixture.inTerm(1);
@@ -262,7 +262,7 @@ class ElectionTest {
         assertTrue(node.lastSent(RequestVoteResponse.class).granted());
     }
 
-    // Thesis §9.6: a candidate first asks whether it could win, and raises its term only if a majority says yes.
+    // Thesis §9.6: a candidate first checks whether it could win, and increments its term only if a majority agrees.
     @Test
     void timeoutWithPreVote_keepsTermUntilPreVoteIsWon() {
         var node = SingleNodeFixture.inTerm(4).tick(19);
@@ -276,7 +276,7 @@ class ElectionTest {
         assertEquals(5, node.raft.currentTerm());
     }
 
-    // Not in the paper: a voter that still hears the old leader does not answer, but may soon hear it no longer.
+    // Not in the paper: a voter that still hears the old leader does not respond, but that may change soon.
     @Test
     void preVoteResponseMissing_requestIsRetried() {
         var node = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
@@ -294,7 +294,8 @@ class ElectionTest {
         assertEquals(4, node.raft.currentTerm());
     }
 
-    // Thesis §9.6: a server grants a pre-vote if it would vote: the log is up-to-date and no leader was heard lately.
+    // Thesis §9.6: a server grants a pre-vote if it would vote: the log is up-to-date and it has no recent leader
+    // contact.
     @Test
     void preVoteRequest_changesNeitherTermNorVote() {
         var node =
@@ -311,8 +312,7 @@ class ElectionTest {
         assertTrue(node.sent(RequestVoteResponse.class).isEmpty());
     }
 
-    // Not in the paper: two members that ask at the same moment would both win the pre-vote, and then split the
-    // votes of a term.
+    // Not in the paper: two simultaneous pre-candidates would both win the pre-vote and then split the vote.
     @Test
     void preVoteGrantedToHigherId_abortsCampaign() {
         var node = SingleNodeFixture.inTerm(4).tick(19).receive(preVote(3, 5, EntryId.ZERO));
@@ -337,7 +337,7 @@ class ElectionTest {
     @Test
     void leaderHearsNoMajority_stepsDown() {
         var node = SingleNodeFixture.leader().tick(10);
-        assertEquals(RoleName.LEADER, node.raft.role()); // heard member 2 in this period
+        assertEquals(RoleName.LEADER, node.raft.role()); // member 2 responded in this period
         assertEquals(RoleName.FOLLOWER, node.tick(10).raft.role());
         assertEquals(1, node.raft.currentTerm());
     }
@@ -385,7 +385,7 @@ class ElectionTest {
         assertEquals(0, node.raft.currentTerm());
     }
 
-    // A learner may have been promoted without knowing it yet. So it answers requests for votes (§5.2).
+    // A learner may have been promoted without knowing it yet, so it responds to vote requests (§5.2).
     @Test
     void learner_votes() {
         var node = SingleNodeFixture.of(
@@ -394,8 +394,8 @@ class ElectionTest {
         assertTrue(node.lastSent(RequestVoteResponse.class).granted());
     }
 
-    // A stale heartbeat is answered (§5.1). Otherwise a leader and a follower
-    // with a later term would ignore each other for ever.
+    // A stale heartbeat gets a response (§5.1). Otherwise a leader and a follower with a later term would ignore each
+    // other forever.
     @Test
     void staleHeartbeat_respondsWithCurrentTerm() {
         var node = SingleNodeFixture.inTerm(5).receive(new Message.Heartbeat(2, 1, 4, 0, 0));

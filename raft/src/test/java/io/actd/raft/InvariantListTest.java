@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The list of invariants in the documentation and the checks in the code name the same ones. */
+/** The documentation lists exactly the invariants that the code checks. */
 class InvariantListTest {
     private static final Pattern CHECK = Pattern.compile("Invariant\\.check\\([^;]*?\"([a-z]+(?:-[a-z]+)+)\"");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z-]+)` \\|[^|]+\\| raft \\|$");

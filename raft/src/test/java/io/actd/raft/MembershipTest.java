@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Chapter 4 of the thesis, one member at a time, and leadership transfer (§3.10): one test for each sentence. */
+/** Single-server membership changes (thesis chapter 4) and leadership transfer (§3.10): one test per statement. */
 class MembershipTest {
     private static DropReason dropped(SingleNodeFixture node) {
         List<Effect.ProposalDropped> all = node.seen(Effect.ProposalDropped.class);
         return all.get(all.size() - 1).reason();
     }
 
-    // Thesis §4.1: a change starts only once the one before is committed (and here: applied).
+    // Thesis §4.1: a change starts only once the previous one is committed (in actd: applied).
     @Test
     void secondChange_waitsUntilTheFirstIsApplied() {
         var node = SingleNodeFixture.leader().change("learner 4").change("learner 5");
@@ -30,8 +30,7 @@ class MembershipTest {
         assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
     }
 
-    // Thesis §4.1: the same for a change passed on by a follower.
-    // Only the owner of the leader can tell when to propose it again.
+    // Thesis §4.1: the same holds for a forwarded change. Only the leader's caller knows when to propose it again.
     @Test
     void secondChangeForwarded_isReportedAsPending() {
         var node = SingleNodeFixture.leader().change("learner 4");
@@ -40,7 +39,7 @@ class MembershipTest {
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
     }
 
-    // Thesis §4.1: the same if an earlier leader began the first change.
+    // Thesis §4.1: the same holds if an earlier leader started the first change.
     @Test
     void newLeaderWithUnappliedChange_rejectsNextChange() {
         var change = new Entry(1, 1, Entry.Type.CONF_CHANGE, TestStateMachine.payload("learner 4"));
@@ -63,8 +62,8 @@ class MembershipTest {
         assertEquals(DropReason.CONF_CHANGE_PENDING, dropped(node));
     }
 
-    // Thesis §4.1: old and new majority overlap, so that no two leaders can be elected. So a member does not
-    // campaign in a membership that it knows to be outdated.
+    // Thesis §4.1: old and new majorities must overlap, so a member does not campaign with a membership that it knows
+    // to be outdated.
     @Test
     void committedChangeUnapplied_memberDoesNotCampaign() {
         var node = SingleNodeFixture.inTerm(1);
@@ -78,7 +77,7 @@ class MembershipTest {
         assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
     }
 
-    // Thesis §4.1: a change that was replaced by entries of another leader no longer counts.
+    // Thesis §4.1: a change that another leader has overwritten no longer counts.
     @Test
     void changeOverwritten_isNoLongerPending() {
         var change = new Entry(1, 1, Entry.Type.CONF_CHANGE, TestStateMachine.payload("learner 4"));
@@ -90,8 +89,8 @@ class MembershipTest {
         assertEquals(1, node.change("learner 5").seen(Effect.Appended.class).size());
     }
 
-    // Thesis §4.1: a member also answers requests of members that its own membership does not know. Otherwise a new
-    // member would never take the entries that add it.
+    // Thesis §4.1: a member also serves requests from members outside its membership. Otherwise a new member would
+    // never accept the entries that add it.
     @Test
     void leaderOfAnotherMembership_isFollowed() {
         var node = SingleNodeFixture.inTerm(1)
@@ -114,7 +113,7 @@ class MembershipTest {
         assertEquals(3, node.raft.commitIndex());
     }
 
-    // Thesis §4.2.2: a leader that is removed steps down once the change is committed, and may hand leadership over.
+    // Thesis §4.2.2: a removed leader steps down once the change is committed, and may transfer leadership.
     @Test
     void leaderRemoved_transfersLeadershipOnceApplied() {
         var node = SingleNodeFixture.leader().change("remove 1");
@@ -127,8 +126,8 @@ class MembershipTest {
         assertTrue(node.lastSent(Message.RequestVoteResponse.class).granted());
     }
 
-    // Not in the paper: if there were two voters, the other one has to learn that it is alone.
-    // A single message may be lost.
+    // Not in the paper: in a group of two, the other voter must learn that it is alone, and a single message may be
+    // lost.
     @Test
     void leaderRemoved_heartbeatsForElectionTimeoutThenStepsDown() {
         var node = SingleNodeFixture.leader().change("remove 1");
@@ -145,7 +144,7 @@ class MembershipTest {
         assertEquals(RoleName.FOLLOWER, node.tick(1).raft.role());
     }
 
-    // If one of two voters is removed, the other one must know that, even after a crash, before the removed one does.
+    // If one of two voters is removed, the other must know that durably before the removed one learns of it.
     @Test
     void changeCommitted_leaderPublishesItOnlyOnceCommitIsDurable() {
         var node = SingleNodeFixture.leader().change("remove 3");
@@ -193,7 +192,7 @@ class MembershipTest {
         assertEquals(2, synced.getLast().hardState().commitIndex());
     }
 
-    // Thesis §4.1: the new membership counts. An entry may already be on its smaller majority.
+    // Thesis §4.1: the new membership applies. An entry may already be on its smaller majority.
     @Test
     void memberRemoved_commitIndexIsRecomputed() {
         var node = SingleNodeFixture.leader();
@@ -210,8 +209,8 @@ class MembershipTest {
         assertTrue(node.sent(Message.Heartbeat.class).stream().noneMatch(m -> m.to() == 4));
     }
 
-    // Thesis §4.2.3: removed servers must not disrupt the group. But a member unknown here may still belong to it,
-    // so it gets an answer.
+    // Thesis §4.2.3: removed servers must not disrupt the group. But an unknown member may still belong to it, so it
+    // gets a response.
     @Test
     void voteRequestFromNonMember_isGrantedButDoesNotDisruptLeader() {
         var node = SingleNodeFixture.inTerm(1).receive(SingleNodeFixture.requestVote(9, 2, EntryId.ZERO));
@@ -244,7 +243,7 @@ class MembershipTest {
         return new Message.ForwardedProposal(3, 1, 1, Entry.Type.NORMAL, List.of(TestStateMachine.payload(command)));
     }
 
-    /** Proposals are not refused because a transfer was tried. */
+    /** An attempted transfer does not cause proposals to be rejected. */
     @Test
     void proposalsDuringFailedTransfer_areAppendedInOrder() {
         var node = SingleNodeFixture.leader().on(new Event.TransferLeadership(2));
@@ -262,8 +261,8 @@ class MembershipTest {
     }
 
     /**
-     * Their members may propose them again as soon as an entry of the next term is applied. So the old leader must
-     * forget them.
+     * Their proposers may retry them as soon as an entry of the next term is applied, so the old leader must discard
+     * them.
      */
     @Test
     void proposalsDuringATransferThatSucceeds_areInNoLog() {
@@ -275,16 +274,15 @@ class MembershipTest {
         assertTrue(node.seen(Effect.ProposalDropped.class).isEmpty());
     }
 
-    /** Proposals that wait for the end of a transfer count like those that wait for their commit. */
+    /** Proposals deferred by a transfer count towards the limit on uncommitted bytes. */
     @Test
     void proposalsDuringATransfer_areBounded() {
-        var node =
-                SingleNodeFixture.leader(c -> new RaftConfig(c.self(), 10, 1, true, true, 512, 8 << 20, 1 << 20, 100));
+        var node = SingleNodeFixture.leader(config -> config.maxUncommittedBytes(100));
         node.on(new Event.TransferLeadership(2)).propose("1234567890").propose("1234567890");
         assertEquals(DropReason.LOG_FULL, dropped(node.propose("1234567890")));
     }
 
-    /** TimeoutNow may be lost, and a target that has not applied a change of members yet may not campaign. */
+    /** TimeoutNow may be lost, and a target with an unapplied conf change may not campaign yet. */
     @Test
     void transfereeSilent_timeoutNowIsResentEachTick() {
         var node = SingleNodeFixture.leader().propose("a").on(new Event.TransferLeadership(2));
@@ -310,7 +308,7 @@ class MembershipTest {
         assertEquals(1, node.propose("a").seen(Effect.Appended.class).size());
     }
 
-    // Thesis §3.10: after the transfer was given up, the target may still campaign. That costs an election and no more.
+    // Thesis §3.10: the target may still campaign after the transfer was aborted, which only costs an election.
     @Test
     void transfereeCampaignsAfterAbort_groupKeepsCommitting() {
         var group = TestGroup.of(1, 2, 3).elect(1);
@@ -343,6 +341,13 @@ class MembershipTest {
 
     @Test
     void transferToNonVoterOrOnFollower_failsImmediately() {
+        var withLearner = SingleNodeFixture.of(
+                        SingleNodeFixture.THREE.withLearner(4), HardState.ZERO, UnaryOperator.identity())
+                .elect();
+        assertEquals(RoleName.LEADER, withLearner.raft.role());
+        assertEquals(
+                List.of(new Effect.TransferEnded(4, false)),
+                withLearner.on(new Event.TransferLeadership(4)).seen(Effect.TransferEnded.class));
         assertEquals(
                 List.of(new Effect.TransferEnded(9, false)),
                 SingleNodeFixture.leader().on(new Event.TransferLeadership(9)).seen(Effect.TransferEnded.class));
@@ -358,7 +363,7 @@ class MembershipTest {
         assertEquals(1, node.propose("a").seen(Effect.Appended.class).size());
     }
 
-    // A member that is not in the group any more drops its clients' proposals instead of disturbing the leader.
+    // A removed member drops its clients' proposals instead of forwarding them.
     @Test
     void removedFollower_dropsProposals() {
         var node =

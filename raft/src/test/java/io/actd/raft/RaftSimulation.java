@@ -13,8 +13,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group with random faults, wholly determined by its seed. Messages are lost, doubled, reordered and delayed; disks
- * and state machines lag; processes die; links break; members come and go. Every property is checked after every step.
+ * A Raft group under random faults, fully determined by its seed. Messages are lost, duplicated, reordered and delayed;
+ * disks and state machines lag; processes crash; the network partitions; members join and leave. Every safety property
+ * is checked after every step.
  */
 final class RaftSimulation implements TestNode.Environment {
     private record Transfer(long from, long to, TestStateMachine store) {}
@@ -35,7 +36,7 @@ final class RaftSimulation implements TestNode.Environment {
     private final Map<Long, TestStateMachine> received = new HashMap<>();
     private final Set<Long> down = new HashSet<>();
     private final Set<Long> isolated = new HashSet<>();
-    private final Set<Link> delayedLinks = new HashSet<>(); // messages on these links arrive later
+    private final Set<Link> delayedLinks = new HashSet<>(); // messages on these links are delayed
     private final List<Message> late = new ArrayList<>();
     private final Set<Long> slowDisks = new HashSet<>();
     private final Set<Long> slowStores = new HashSet<>();
@@ -56,7 +57,14 @@ final class RaftSimulation implements TestNode.Environment {
         boolean checkQuorum = random.nextBoolean();
         var membership = Membership.of(LongStream.rangeClosed(1, voters).boxed().collect(Collectors.toSet()), Set.of());
         for (long id = 1; id <= voters + 2; id++) { // the last two are not members yet
-            var config = new RaftConfig(id, 10, 1, preVote, checkQuorum, 3, 300, 120, 1500);
+            var config = RaftConfig.builder(id)
+                    .preVote(preVote)
+                    .checkQuorum(checkQuorum)
+                    .maxInflightMessages(3)
+                    .maxInflightBytes(300)
+                    .maxMessageBytes(120)
+                    .maxUncommittedBytes(1500)
+                    .build();
             TestNode node = new TestNode(config, new TestDisk(), membership, random.nextLong(), this);
             nodes.put(id, node);
             checker.started(node);
@@ -117,7 +125,7 @@ final class RaftSimulation implements TestNode.Environment {
         return node;
     }
 
-    // ---- what the environment does
+    // ---- environment actions
 
     private void deliver() {
         if (network.isEmpty()) {
@@ -211,7 +219,7 @@ final class RaftSimulation implements TestNode.Environment {
         }
     }
 
-    /** Messages that were held up arrive next. */
+    /** Delivers the delayed messages next. */
     private void releaseDelayed() {
         delayedLinks.clear();
         network.addAll(0, late);
@@ -244,7 +252,7 @@ final class RaftSimulation implements TestNode.Environment {
             received.remove(node.id());
         }
         transfers.removeIf(transfer -> transfer.from() == node.id());
-        int written = random.nextInt(3); // some of the writes under way still reach the disk
+        int written = random.nextInt(3); // some in-flight writes still reach the disk
         while (written-- > 0 && node.hasWrites()) {
             node.writeSilently();
         }
@@ -257,7 +265,7 @@ final class RaftSimulation implements TestNode.Environment {
         node.on(event);
     }
 
-    // ---- afterwards
+    // ---- convergence
 
     /**
      * Heals all faults. Then the group must elect a leader and commit a new entry, and every member must get all
@@ -283,7 +291,7 @@ final class RaftSimulation implements TestNode.Environment {
                 }
             }
         }
-        throw new AssertionError("the group does not come to rest: "
+        throw new AssertionError("group did not converge: "
                 + nodes.values().stream()
                         .map(n -> n.id() + " " + n.raft().role() + " t"
                                 + n.raft().currentTerm() + " c" + n.raft().commitIndex() + " "
@@ -297,7 +305,7 @@ final class RaftSimulation implements TestNode.Environment {
             moved = !network.isEmpty() || !transfers.isEmpty();
             for (int delivered = 0; !network.isEmpty(); delivered++) {
                 if (delivered > MAX_MESSAGES) {
-                    throw new AssertionError("messages beget messages without end: " + network.get(0));
+                    throw new AssertionError("endless message exchange: " + network.get(0));
                 }
                 deliver();
             }
@@ -334,7 +342,7 @@ final class RaftSimulation implements TestNode.Environment {
         return checker.highestCommit();
     }
 
-    // ---- environment
+    // ---- TestNode.Environment
 
     @Override
     public void send(Message message) {

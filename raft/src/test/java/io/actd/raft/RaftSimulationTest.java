@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the simulation with many seeds. To run one seed again:
- * {@code mvn -pl raft test -Dtest=SimulationTest -Dactd.seed=17}; to run more seeds: {@code -Dactd.seeds=10000}.
+ * Runs the simulation with many seeds. To replay one seed: {@code mvn -pl raft test -Dtest=RaftSimulationTest
+ * -Dactd.seed=17}; to run more seeds: {@code -Dactd.seeds=10000}.
  */
 class RaftSimulationTest {
     @Test
@@ -29,9 +29,9 @@ class RaftSimulationTest {
                 committed += SimulationRunner.run(seed, voters);
             } catch (RuntimeException | Error e) {
                 throw new AssertionError(
-                        voters + " voters; replay: mvn -pl raft test -Dtest=SimulationTest -Dactd.seed=" + seed, e);
+                        voters + " voters; replay: mvn -pl raft test -Dtest=RaftSimulationTest -Dactd.seed=" + seed, e);
             }
         }
-        assertTrue(committed > count * 10, "the world is so hostile that nothing happens: " + committed);
+        assertTrue(committed > count * 10, "too few commits for a meaningful run: " + committed);
     }
 }

@@ -14,10 +14,13 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** §5.3 and §5.4.2 of the Raft paper, and the meaning of "durable" in Figure 2: one test for each sentence. */
+/** §5.3 and §5.4.2 of the Raft paper, and the durability requirements of Figure 2: one test per statement. */
 class ReplicationTest {
-    private static UnaryOperator<RaftConfig> window(int messages, long bytes, int messageBytes) {
-        return c -> new RaftConfig(c.self(), 10, 1, true, true, messages, bytes, messageBytes, 1000);
+    private static UnaryOperator<RaftConfig.Builder> window(int messages, long bytes, int messageBytes) {
+        return config -> config.maxInflightMessages(messages)
+                .maxInflightBytes(bytes)
+                .maxMessageBytes(messageBytes)
+                .maxUncommittedBytes(1000);
     }
 
     /** A follower of member 2. */
@@ -25,7 +28,7 @@ class ReplicationTest {
         return SingleNodeFixture.inTerm(term, logTerms);
     }
 
-    // §5.3: the leader appends the command to its log, then issues AppendEntries in parallel to each of the others.
+    // §5.3: the leader appends the command to its log, then sends AppendEntries to all peers in parallel.
     @Test
     void proposal_isReplicatedInParallelWithLocalWrite() {
         var node = SingleNodeFixture.leader();
@@ -92,7 +95,7 @@ class ReplicationTest {
         assertEquals(2, node.raft.commitIndex());
     }
 
-    // §5.3: if the follower does not find the preceding entry in its log, it refuses the new entries.
+    // §5.3: a follower whose log lacks the preceding entry rejects the new entries.
     @Test
     void previousEntryMissing_rejectsWithConflictHint() {
         var node = follower(5, 1, 1, 4, 4);
@@ -112,7 +115,7 @@ class ReplicationTest {
         assertEquals(2, node.lastSent(AppendEntriesResponse.class).matchIndex());
     }
 
-    // Figure 2: only an entry that conflicts is a reason to delete; a late message must not cut what came after it.
+    // Figure 2: only a conflicting entry causes truncation; a delayed message must not remove later entries.
     @Test
     void lateAppend_truncatesNothing() {
         var node = follower(3, 1, 3, 3, 3);
@@ -164,18 +167,18 @@ class ReplicationTest {
         assertEquals(List.of(1L, 2L, 3L), node.committed());
     }
 
-    // §5.4.3: a committed entry is in every later leader's log; a message to the contrary must not get through.
+    // §5.4.3: a committed entry is never overwritten, and a member that has lost acknowledged entries must stop.
     @Test
     void logShorterThanAcknowledged_throwsLogRollback() {
         var node = follower(3, 1, 1);
         node.receive(node.append(id(1, 2), 2));
-        node.receive(node.append(id(1, 1), 2, 3)); // ends before the commit index: answered with the index that is held
+        node.receive(node.append(id(1, 1), 2, 3)); // ends before the commit index, so the commit index is acknowledged
         assertEquals(2, node.lastSent(AppendEntriesResponse.class).matchIndex());
         var lost = assertThrows(LogRollbackException.class, () -> node.receive(node.heartbeat(7)));
         assertTrue(String.valueOf(lost.getMessage()).endsWith("acknowledged entry 7"), lost::getMessage);
     }
 
-    // Otherwise the leader, which sends from the last durable entry on, would send these entries again and again.
+    // Otherwise the leader, which resumes from the last durable entry, would resend these entries forever.
     @Test
     void appendOverlapsNonDurableCommit_restIsAccepted() {
         var node = follower(1);
@@ -246,7 +249,7 @@ class ReplicationTest {
         assertEquals(Effect.RoleName.LEADER, node.raft.role());
     }
 
-    // A write that was replaced while under way does not count, even if an equal entry comes back (Figure 8).
+    // A write that was overwritten while in flight does not count, even if an identical entry returns (Figure 8).
     @Test
     void overwrittenSuffixPersistedLate_doesNotCountAsDurable() {
         var node = follower(1);
@@ -306,7 +309,7 @@ class ReplicationTest {
         assertEquals(2, new Raft(RaftConfig.of(1), recovered, new Random(1)).commitIndex());
     }
 
-    // ---- flow to one peer
+    // ---- flow control
 
     @Test
     void probing_oneMessageAtATime() {
@@ -385,7 +388,11 @@ class ReplicationTest {
                 node.seen(Effect.ProposalDropped.class).get(0).reason());
         node.receive(node.heartbeat(0)).propose("b");
         var forwarded = node.sent(Message.ForwardedProposal.class);
-        assertEquals(List.of(2L), forwarded.stream().map(Message::to).toList()); // once: each is executed (faults C1)
+        assertEquals(
+                List.of(2L),
+                forwarded.stream()
+                        .map(Message::to)
+                        .toList()); // only once, because each copy would be executed (faults C1)
     }
 
     @Test

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks the properties that must always hold in a group (Figure 3, and what clients rely on). It sees only what the
- * members put out: effects, messages and disks.
+ * Checks a group's safety properties (Figure 3, and the guarantees that clients rely on). It observes only the members'
+ * outputs: effects, messages and disks.
  */
 final class SafetyChecker {
     private record AppendedEntry(EntryId previous, Entry entry) {}
@@ -17,7 +17,7 @@ final class SafetyChecker {
 
     private record Ballot(long voter, long term) {}
 
-    /** The log of one member, as its writes show it. */
+    /** One member's log, reconstructed from its writes. */
     private static final class Log {
         EntryId start = EntryId.ZERO;
         final List<Entry> entries = new ArrayList<>();
@@ -73,7 +73,7 @@ final class SafetyChecker {
         require(node.store().appliedIndex() <= log.commitIndex, "applied was committed", node.id());
     }
 
-    /** Persist before send: when a message leaves, everything it promises is on the sender's disk. */
+    /** Persist before send: when a message is sent, everything it depends on is on the sender's disk. */
     void sent(TestNode from, Message message) {
         HardState onDisk = from.disk().hardState();
         boolean preVoting = (message instanceof Message.RequestVote request && request.preVote())
@@ -123,7 +123,7 @@ final class SafetyChecker {
             case Effect.RoleChanged change -> roleChanged(node, change);
             case Effect.ReadReady ready -> {
                 Long floor = readFloor.remove(ready.readId());
-                require(floor != null, "a read is answered once", ready);
+                require(floor != null, "a read completes once", ready);
                 require(floor != null && ready.readIndex() >= floor, "reads are linearizable", ready, node.id());
             }
             case Effect.ReadDropped dropped -> require(readFloor.remove(dropped.readId()) != null, "dropped once");
@@ -135,7 +135,7 @@ final class SafetyChecker {
         readFloor.put(readId, highestCommit);
     }
 
-    /** The member crashed: its open reads get no answer. */
+    /** The member crashed, so its pending reads get no response. */
     void onReadsLost(List<Long> readIds) {
         readIds.forEach(readFloor::remove);
     }

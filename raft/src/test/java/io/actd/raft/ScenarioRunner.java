@@ -8,17 +8,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scenario. Its text consists of blocks: comment lines ({@code #}), command lines, {@code ----}, and the events
- * that followed.
+ * Runs a scenario. Its text consists of blocks: comment lines ({@code #}), command lines, {@code ----}, and the
+ * resulting trace.
  *
- * <p>Members are numbers. Messages are traced when they arrive, effects when they are handed out. Each command runs
- * until the group comes to rest.
+ * <p>Members are numbers. Messages are traced when they arrive, effects when they are emitted. Each command runs until
+ * the group is idle.
  */
 final class ScenarioRunner {
     private @Nullable TestGroup group;
     private final List<String> trace = new ArrayList<>();
 
-    /** The same scenario with the traces of this run. */
+    /** Returns the scenario with the traces of this run. */
     static String run(String text) {
         var scenario = new ScenarioRunner();
         return Arrays.stream(text.strip().split("\n\n+"))

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Golden scenarios: text files with commands and the events that followed. After an intended change, write them anew
- * with {@code mvn -pl raft test -Dtest=ScenarioTest -Dactd.rewrite=true}, and read the difference.
+ * Golden scenarios: text files with commands and their expected traces. After an intended change, regenerate them with
+ * {@code mvn -pl raft test -Dtest=ScenarioTest -Dactd.rewrite=true} and review the diff.
  */
 class ScenarioTest {
     private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");

@@ -3,8 +3,8 @@ package io.actd.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the simulation for one seed. As a program it tries seeds until a check fails ({@code testing/mutation-test} runs it with
- * rules that have a bug in them).
+ * Runs the simulation for one seed. From the command line it tries seeds until a check fails;
+ * {@code testing/mutation-test} uses that to test mutated versions of the Raft core.
  */
 final class SimulationRunner {
     private static final int STEPS = 6_000;

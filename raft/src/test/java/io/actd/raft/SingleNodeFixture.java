@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Member 1 of a group, whose other members are played by the test. Its writes are durable at once, unless
+ * Member 1 of a group whose other members are played by the test. Its writes are durable immediately, unless
  * {@link #holdDisk} was called.
  */
 final class SingleNodeFixture {
@@ -31,13 +31,14 @@ final class SingleNodeFixture {
     }
 
     static SingleNodeFixture of(
-            Membership membership, HardState state, UnaryOperator<RaftConfig> tuning, long... logTerms) {
+            Membership membership, HardState state, UnaryOperator<RaftConfig.Builder> tuning, long... logTerms) {
         var recovered = new RecoveredState(state, SnapshotMetadata.NONE, entries(1, logTerms), membership, 0);
-        return new SingleNodeFixture(new Raft(tuning.apply(RaftConfig.of(1)), recovered, new Random(1)));
+        return new SingleNodeFixture(
+                new Raft(tuning.apply(RaftConfig.builder(1)).build(), recovered, new Random(1)));
     }
 
-    static RaftConfig noPreVote(RaftConfig c) {
-        return new RaftConfig(c.self(), 10, 1, false, true, 512, 8 << 20, 1 << 20, 1 << 28);
+    static RaftConfig.Builder noPreVote(RaftConfig.Builder config) {
+        return config.preVote(false);
     }
 
     /** Leader of term 1 of members 1 to 3, with its first entry committed. */
@@ -45,7 +46,7 @@ final class SingleNodeFixture {
         return leader(UnaryOperator.identity());
     }
 
-    static SingleNodeFixture leader(UnaryOperator<RaftConfig> tuning) {
+    static SingleNodeFixture leader(UnaryOperator<RaftConfig.Builder> tuning) {
         SingleNodeFixture node = of(THREE, HardState.ZERO, tuning);
         node.elect();
         node.receive(node.ack(2, 1));
@@ -120,7 +121,7 @@ final class SingleNodeFixture {
         holding = true;
     }
 
-    /** The oldest write under way becomes durable. */
+    /** Completes the oldest in-flight write. */
     void write() {
         Effect.Persist persist = held.remove(0);
         sent.addAll(persist.thenSend());
@@ -141,7 +142,7 @@ final class SingleNodeFixture {
         return this;
     }
 
-    // ---- messages of the others, in this member's term
+    // ---- peer messages, in this member's term
 
     Message.AppendEntries append(EntryId previous, long leaderCommit, long... terms) {
         return new Message.AppendEntries(
@@ -168,9 +169,9 @@ final class SingleNodeFixture {
         return new Message.RequestVote(from, 1, term, last, true, false);
     }
 
-    // ---- what was seen
+    // ---- recorded output
 
-    /** Messages of that kind that have left since the last {@link #clearRecorded}. */
+    /** Messages of that kind sent since the last {@link #clearRecorded}. */
     <M extends Message> List<M> sent(Class<M> kind) {
         return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
@@ -187,7 +188,7 @@ final class SingleNodeFixture {
         return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Indices handed out for applying. */
+    /** Indices of the entries emitted for applying. */
     List<Long> committed() {
         return seen(Effect.Commit.class).stream()
                 .flatMap(commit -> commit.entries().stream())

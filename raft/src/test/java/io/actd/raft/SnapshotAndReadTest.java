@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** §7 and §8 of the Raft paper, thesis §6.4: one test for each sentence. */
+/** §7 and §8 of the Raft paper, and thesis §6.4: one test per statement. */
 class SnapshotAndReadTest {
     private static final long ALL = Long.MAX_VALUE;
 
@@ -37,14 +37,14 @@ class SnapshotAndReadTest {
     @Test
     void peerNeedsDiscardedEntries_isSentOneSnapshot() {
         var node = leaderWithCompactedLog();
-        node.receive(node.rejects(3, 0, EntryId.ZERO)); // answers the first probe
+        node.receive(node.rejects(3, 0, EntryId.ZERO)); // rejects the first probe
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
         node.receive(new HeartbeatResponse(3, 1, 1, 0)).propose("c").tick(1);
         assertEquals(1, node.seen(Effect.SendSnapshot.class).size());
         assertTrue(node.sent(AppendEntries.class).stream().noneMatch(m -> m.to() == 3));
     }
 
-    // §7: afterwards the follower goes on with the entries behind the snapshot.
+    // §7: afterwards the follower continues with the entries after the snapshot.
     @Test
     void snapshotDelivered_installIsResentUntilAckThenLogFollows() {
         var node = leaderWithCompactedLog();
@@ -57,8 +57,8 @@ class SnapshotAndReadTest {
         assertEquals(1, node.lastSent(AppendEntries.class).entries().size());
     }
 
-    // Not in the paper: no entry is appended during a transfer of leadership, and a peer that is being sent the
-    // store could not take over soon.
+    // Not in the paper: a leadership transfer blocks appends, and a peer that is receiving a snapshot cannot take over
+    // soon.
     @Test
     void transfereeReceivingSnapshot_transferFailsImmediately() {
         var node = leaderWithCompactedLog();
@@ -87,11 +87,11 @@ class SnapshotAndReadTest {
         node.receive(node.rejects(3, 0, EntryId.ZERO));
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
         node.on(new Event.SnapshotSent(3, new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), true));
-        node.receive(node.ack(3, 1)); // it had an entry more than it said: two from the kept ones are enough
+        node.receive(node.ack(3, 1)); // the peer has entry 1 after all, so the two retained entries suffice
         assertEquals(2, node.lastSent(AppendEntries.class).entries().size());
     }
 
-    // §7: each member discards the start of its log by itself, and goes on from there.
+    // §7: each member compacts its log independently.
     @Test
     void followerCompactsLog_acceptsLaterEntries() {
         var node = SingleNodeFixture.inTerm(1);
@@ -101,7 +101,7 @@ class SnapshotAndReadTest {
         assertEquals(List.of(1L, 2L, 3L, 4L), node.committed());
     }
 
-    // §7: only entries that are committed, and here applied, are ever discarded.
+    // §7: only committed entries (in actd: applied entries) are ever discarded.
     @Test
     void compactingUnappliedEntries_violatesInvariant() {
         var node = SingleNodeFixture.leader().propose("a");
@@ -110,7 +110,7 @@ class SnapshotAndReadTest {
                 () -> node.on(new Event.Compact(new SnapshotMetadata(2, 1, SingleNodeFixture.THREE), 0, ALL)));
     }
 
-    // §7: only entries that no peer needs are discarded, unless they become too many.
+    // §7: entries that a peer needs are retained, up to a byte limit.
     @Test
     void compaction_retainsEntriesForActivePeer() {
         var node = SingleNodeFixture.leader().purge();
@@ -122,7 +122,7 @@ class SnapshotAndReadTest {
         assertEquals(List.of(), node.seen(Effect.SendSnapshot.class));
         assertEquals(3, node.lastSent(AppendEntries.class).entries().size());
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 2))
-                .clearRecorded(); // too much
+                .clearRecorded(); // over the limit
         node.on(new Event.PeerUnreachable(3)).receive(new HeartbeatResponse(3, 1, 1, 0));
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
     }
@@ -140,7 +140,7 @@ class SnapshotAndReadTest {
         assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
     }
 
-    // Otherwise the peer would need another copy as soon as this one is installed, and so on.
+    // Otherwise the peer would need another snapshot as soon as this one is installed, and so on.
     @Test
     void snapshotInFlight_laterEntriesAreRetained() {
         var node = leaderWithCompactedLog();
@@ -152,7 +152,8 @@ class SnapshotAndReadTest {
         assertEquals(2, node.lastSent(AppendEntries.class).entries().size());
     }
 
-    // §7: the follower replaces its state with the snapshot; the log is discarded, as it has nothing of the mark.
+    // §7: the follower replaces its state with the snapshot and discards its log, which lacks the snapshot's last
+    // entry.
     @Test
     void snapshotNewerThanLog_isInstalledThenAcknowledged() {
         var node = SingleNodeFixture.inTerm(3, 1, 1);
@@ -168,7 +169,7 @@ class SnapshotAndReadTest {
         assertEquals(List.of(6L), node.committed());
     }
 
-    // §7: entries behind the snapshot are still valid and retained, if the log has the mark's entry.
+    // §7: entries after the snapshot are retained if the log has the snapshot's last entry.
     @Test
     void snapshotCoversLogPrefix_keepsLaterEntries() {
         var node = SingleNodeFixture.inTerm(3, 1, 2, 2, 2, 2, 2);
@@ -200,7 +201,7 @@ class SnapshotAndReadTest {
 
     // ---- reads
 
-    // Thesis §6.4: the leader records its commit index, confirms its leadership with a majority, then answers.
+    // Thesis §6.4: the leader records its commit index, confirms its leadership with a majority, then serves the read.
     @Test
     void read_isServedAfterMajorityConfirms() {
         var node = SingleNodeFixture.leader().on(new Event.ReadIndex(7));
@@ -210,7 +211,7 @@ class SnapshotAndReadTest {
         assertEquals(List.of(new Effect.ReadReady(7, 1)), node.seen(Effect.ReadReady.class));
     }
 
-    // Thesis §6.4: only heartbeats sent after the read was asked confirm it.
+    // Thesis §6.4: only heartbeats sent after the read arrived confirm it.
     @Test
     void responseToOlderHeartbeat_confirmsNothing() {
         var node = SingleNodeFixture.leader()
@@ -250,7 +251,7 @@ class SnapshotAndReadTest {
         assertEquals(List.of(new Effect.ReadReady(7, 1)), node.seen(Effect.ReadReady.class));
     }
 
-    // Thesis §6.4, without the round: in a group of three, the leader and the member that asks are already a majority.
+    // Thesis §6.4, without the round: in a group of three, the leader and the requester are already a majority.
     @Test
     void followerReadInGroupOfThree_isServedImmediately() {
         var node = SingleNodeFixture.leader().receive(new Message.ReadIndexRequest(3, 1, 1, 99));
@@ -259,7 +260,7 @@ class SnapshotAndReadTest {
                 List.of(new Message.ReadIndexResponse(1, 3, 1, 99, 1)), node.sent(Message.ReadIndexResponse.class));
     }
 
-    // A question asked in an earlier term confirms nothing in this one.
+    // A request from an earlier term confirms nothing in this one.
     @Test
     void readRequestFromEarlierTerm_isIgnored() {
         var node = SingleNodeFixture.inTerm(2).elect();
@@ -333,7 +334,7 @@ class SnapshotAndReadTest {
         node.receive(node.heartbeat(0)).on(new Event.ReadIndex(7));
         long number = node.lastSent(Message.ReadIndexRequest.class).readId();
         node.receive(new Message.ReadIndexResponse(2, 1, 1, number, 42));
-        node.receive(new Message.ReadIndexResponse(2, 1, 1, number, 42)); // doubled
+        node.receive(new Message.ReadIndexResponse(2, 1, 1, number, 42)); // duplicate
         assertEquals(List.of(new Effect.ReadReady(7, 42)), node.seen(Effect.ReadReady.class));
     }
 
@@ -356,7 +357,7 @@ class SnapshotAndReadTest {
         assertEquals(1, silent.seen(Effect.ReadDropped.class).size());
     }
 
-    // Read ids begin anew with each process. An answer for the last process must not answer a later read.
+    // Read ids restart with each process. A response for the previous process must not complete a new read.
     @Test
     void readResponseForEarlierProcess_isIgnored() {
         var node = SingleNodeFixture.inTerm(1);

@@ -19,10 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * §5.1 of the Raft paper for every role and every message: later terms, stale terms, and the leader of the present
- * term.
- */
+/** §5.1 of the Raft paper for every role and message: later terms, stale terms, and the leader of the current term. */
 class TermTest {
     private static final SnapshotMetadata SNAPSHOT = new SnapshotMetadata(9, 3, SingleNodeFixture.THREE);
 
@@ -67,7 +64,8 @@ class TermTest {
                 new ReadIndexResponse(2, 1, term, 7, 1));
     }
 
-    // §5.1: every message with a larger term raises the own term; candidates and leaders become followers at once.
+    // §5.1: any message with a later term updates the receiver's term; candidates and leaders become followers
+    // immediately.
     @ParameterizedTest
     @EnumSource
     void laterTermInAnyMessage_makesAFollowerOfThatTerm(RoleName role) {
@@ -85,7 +83,7 @@ class TermTest {
         return List.of(node.raft.role(), node.raft.currentTerm(), node.raft.leader());
     }
 
-    // §5.1: a request of an earlier term is rejected, with the term its sender should know; §5.2: a candidate goes on.
+    // §5.1: a request from an earlier term is rejected with the current term; §5.2: a candidate remains a candidate.
     @ParameterizedTest
     @EnumSource
     void staleLeaderRequest_isRejectedAndChangesNothing(RoleName role) {
@@ -135,8 +133,8 @@ class TermTest {
         return node;
     }
 
-    // §5.2: any message of a leader whose term is at least its own makes a candidate a follower. Thesis §9.6: a
-    // pre-candidate, too, and it stays in its term.
+    // §5.2: a candidate follows any leader whose term is at least its own. Thesis §9.6: so does a pre-candidate, which
+    // keeps its term.
     @ParameterizedTest
     @EnumSource(names = {"PRE_CANDIDATE", "CANDIDATE"})
     void leaderOfCurrentTerm_isFollowed(RoleName role) {

@@ -3,13 +3,13 @@ package io.actd.raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The disk of one member, which survives its crashes: hard state, mark and log of a write-ahead log. */
+/** One member's WAL, which survives its crashes: hard state, snapshot metadata and entries. */
 final class TestDisk {
     private HardState hardState = HardState.ZERO;
     private SnapshotMetadata snapshot = SnapshotMetadata.NONE;
     private final List<Entry> entries = new ArrayList<>();
 
-    /** Entries up to the mark, until the files with them are deleted. */
+    /** Entries covered by the snapshot, until their segments are purged. */
     private final List<Entry> old = new ArrayList<>();
 
     HardState hardState() {
@@ -38,7 +38,7 @@ final class TestDisk {
         }
     }
 
-    /** The store is durable up to the mark. A log without the entry of the mark is discarded. */
+    /** Records a snapshot. A log that lacks the snapshot's last entry is discarded. */
     void snapshot(SnapshotMetadata newSnapshot) {
         boolean held = entries.stream().anyMatch(entry -> entry.id().equals(newSnapshot.id()));
         if (held) {
@@ -53,7 +53,7 @@ final class TestDisk {
         snapshot = newSnapshot;
     }
 
-    /** Deletes the files with entries up to the mark. */
+    /** Deletes the entries that the snapshot covers. */
     void purge() {
         old.clear();
     }
@@ -80,7 +80,7 @@ final class TestDisk {
         return new Event.LogRead(request.peer(), all.get(from - 1).id(), read);
     }
 
-    /** A disk with this content, for tests that start in the middle. */
+    /** A disk with this initial content. */
     static TestDisk holding(HardState hardState, List<Entry> entries) {
         var disk = new TestDisk();
         disk.hardState = hardState;

@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of members with a reliable network: messages arrive in the order sent, writes end at once, and tests can cut
- * links.
+ * A Raft group on a reliable network: messages arrive in order and writes complete immediately, unless the test injects
+ * faults.
  */
 final class TestGroup implements TestNode.Environment {
     private final Map<Long, TestNode> nodes = new TreeMap<>();
@@ -26,12 +26,12 @@ final class TestGroup implements TestNode.Environment {
     private final Set<List<Long>> cut = new HashSet<>();
     private final Set<Long> slowDisks = new HashSet<>();
     private final List<Effect> effects = new ArrayList<>();
-    private final UnaryOperator<RaftConfig> tuning;
+    private final UnaryOperator<RaftConfig.Builder> tuning;
     private Predicate<Message> lost = message -> false;
     private Consumer<String> trace = line -> {};
     private boolean sendSnapshots = true;
 
-    private TestGroup(UnaryOperator<RaftConfig> tuning) {
+    private TestGroup(UnaryOperator<RaftConfig.Builder> tuning) {
         this.tuning = tuning;
     }
 
@@ -39,7 +39,7 @@ final class TestGroup implements TestNode.Environment {
         return tuned(UnaryOperator.identity(), voters);
     }
 
-    static TestGroup tuned(UnaryOperator<RaftConfig> tuning, long... voters) {
+    static TestGroup tuned(UnaryOperator<RaftConfig.Builder> tuning, long... voters) {
         var group = new TestGroup(tuning);
         var membership = Membership.of(Set.copyOf(Arrays.stream(voters).boxed().toList()), Set.of());
         for (long id : voters) {
@@ -49,7 +49,7 @@ final class TestGroup implements TestNode.Environment {
     }
 
     TestNode add(long id, Membership membership, TestDisk disk) {
-        var node = new TestNode(tuning.apply(RaftConfig.of(id)), disk, membership, id, this);
+        var node = new TestNode(tuning.apply(RaftConfig.builder(id)).build(), disk, membership, id, this);
         nodes.put(id, node);
         return node;
     }
@@ -116,7 +116,7 @@ final class TestGroup implements TestNode.Environment {
     TestGroup settle() {
         for (int steps = 0; step(); steps++) {
             if (steps > 100_000) {
-                throw new AssertionError("the group does not come to rest");
+                throw new AssertionError("group did not become idle");
             }
         }
         return this;
@@ -181,7 +181,7 @@ final class TestGroup implements TestNode.Environment {
         return settle();
     }
 
-    // ---- what was seen
+    // ---- recorded output
 
     /** Effects of that kind since the last {@link #clearRecorded}. */
     <E extends Effect> List<E> seen(Class<E> kind) {
@@ -192,7 +192,7 @@ final class TestGroup implements TestNode.Environment {
         effects.clear();
     }
 
-    /** Words applied by a member, without no-ops. */
+    /** The commands that a member has applied, without no-ops. */
     List<String> commands(long id) {
         return node(id).store().history().stream()
                 .map(entry -> TestStateMachine.text(entry.payload()))
@@ -200,7 +200,7 @@ final class TestGroup implements TestNode.Environment {
                 .toList();
     }
 
-    // ---- environment
+    // ---- TestNode.Environment
 
     @Override
     public void send(Message message) {

@@ -7,20 +7,20 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member with its disk and its state machine. Nothing happens by itself: the test decides when a write ends, when
- * entries are applied, and when the process dies.
+ * One member with its disk and its state machine. The test decides when a write completes, when entries are applied,
+ * and when the process crashes.
  */
 final class TestNode {
-    /** Takes the effects that this node does not carry out itself. */
+    /** Receives the effects that this node does not execute itself. */
     interface Environment {
         void send(Message message);
 
         void effect(TestNode node, Event event, Effect effect);
 
-        /** All effects of the event are carried out, or under way. */
+        /** Called when all effects of the event are executed or queued. */
         default void after(TestNode node, Event event) {}
 
-        /** The store last received from a leader, null if it has another mark or there is none. */
+        /** The snapshot last received from a leader; null if there is none or it has other metadata. */
         @Nullable
         TestStateMachine received(TestNode node, SnapshotMetadata snapshot);
     }
@@ -50,7 +50,7 @@ final class TestNode {
     }
 
     /**
-     * The process dies and starts anew. Unfinished writes are lost.
+     * Crashes and restarts the process. Unfinished writes are lost.
      *
      * @param storeSurvives if false, the store loses everything since its last sync
      */
@@ -113,7 +113,7 @@ final class TestNode {
         }
     }
 
-    /** The oldest write becomes durable, but the process dies before it can report that. */
+    /** The oldest write becomes durable, but the process crashes before it can report that. */
     void writeSilently() {
         if (writes.removeFirst() instanceof Effect.Persist persist) {
             disk.write(persist);
@@ -153,7 +153,7 @@ final class TestNode {
         }
     }
 
-    /** Makes the store durable and forgets the log before it. */
+    /** Makes the store durable and compacts the log up to it. */
     void compact(long keepEntries) {
         SnapshotMetadata snapshot = store.snapshot();
         if (snapshot.index() > disk.snapshot().index()

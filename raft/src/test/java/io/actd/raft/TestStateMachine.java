@@ -49,9 +49,9 @@ final class TestStateMachine {
         applied.add(entry);
         if (entry.type() == Entry.Type.CONF_CHANGE) {
             Membership changed = changed(membership, text(entry.payload()));
-            // A change that leaves fewer than two voters has no effect. If the leader removed itself from a
-            // group of two and died, or all its messages were lost, the other voter would wait for its vote
-            // for ever, since a change counts only once applied.
+            // A change that leaves fewer than two voters has no effect. If the leader removed itself from a group of
+            // two and then crashed or lost all its messages, the other voter would wait forever for its vote, since a
+            // change takes effect only when it is applied.
             membership = changed.voters().size() < 2 ? membership : changed;
         }
     }

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Election timeouts and the end of elections (§5.2), and what depends on timing (§5.6): one test for each sentence. */
+/** Election timeouts and outcomes (§5.2), and timing requirements (§5.6): one test per statement. */
 class TimeoutTest {
-    /** The longest timeout: with an election timeout of 10 ticks the timeouts are 10 to 16 ticks. */
+    /** With a base election timeout of 10 ticks, the randomized timeouts are 10 to 16 ticks. */
     private static final int MAX_TIMEOUT_TICKS = 16;
 
     private static SingleNodeFixture candidate(Membership membership) {
@@ -99,7 +99,8 @@ class TimeoutTest {
         assertEquals(5, withPreVote.raft.currentTerm());
     }
 
-    // §5.2: a majority of the full cluster, not of those that answer; each voter once, in that term, learners never.
+    // §5.2: a majority of the full cluster is needed, not of the responders. Each voter counts once, and learners
+    // never.
     @Test
     void fiveVoters_electionNeedsThreeDistinctVoters() {
         var node = candidate(Membership.of(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(6L)));
@@ -111,7 +112,7 @@ class TimeoutTest {
         assertEquals(RoleName.LEADER, node.raft.role());
     }
 
-    // Not in the paper: a candidate that can no longer win stops asking.
+    // Not in the paper: a candidate that can no longer win abandons the election.
     @Test
     void votesDeniedByMajority_becomesFollower() {
         var node = candidate(SingleNodeFixture.THREE);
@@ -121,7 +122,7 @@ class TimeoutTest {
         assertEquals(1, node.raft.currentTerm());
     }
 
-    // §5.2: one vote a term, also for a voter that died in between.
+    // §5.2: one vote per term, even if the voter restarts in between.
     @Test
     void votedThenRestarted_deniesAnotherOfThatTerm() {
         var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3);
@@ -146,7 +147,7 @@ class TimeoutTest {
         assertEquals(List.of(), group.seen(Effect.RoleChanged.class));
     }
 
-    // §5.6: without a leader for about an election timeout.
+    // §5.6: after a leader crash, the group is unavailable for about one election timeout.
     @Test
     void leaderGone_anotherLeadsWithinTwoElectionTimeouts() {
         LongStream.range(0, 50).forEach(seed -> {
@@ -169,10 +170,10 @@ class TimeoutTest {
     void electionTimeoutNotAboveHeartbeat_isRejected() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> new RaftConfig(1, 3, 3, true, true, 512, 8 << 20, 1 << 20, 1 << 28));
+                () -> RaftConfig.builder(1).electionTicks(3).heartbeatTicks(3).build());
     }
 
-    // §5.1: a member that was away may miss whole terms.
+    // §5.1: a member that was down may miss whole terms.
     @Test
     void termsMissed_areSkipped() {
         var node = SingleNodeFixture.inTerm(1, 1)

@@ -23,7 +23,7 @@ final class TraceFormatter {
             case Message.AppendEntriesResponse m ->
                 m.rejected() ? "no entry at " + m.matchIndex() + ", hint " + id(m.hint()) : "holds " + m.matchIndex();
             case Message.Heartbeat m -> "Heartbeat commit " + m.commitIndex() + round(m.readRound());
-            case Message.HeartbeatResponse m -> "heartbeat heard" + round(m.readRound());
+            case Message.HeartbeatResponse m -> "HeartbeatResponse" + round(m.readRound());
             case Message.InstallSnapshot m ->
                 "InstallSnapshot " + id(m.snapshot().id());
             case Message.TimeoutNow m -> "TimeoutNow";
@@ -31,7 +31,7 @@ final class TraceFormatter {
                 "ForwardedProposal "
                         + m.payloads().stream().map(TestStateMachine::text).toList();
             case Message.ReadIndexRequest m -> "ReadIndexRequest";
-            case Message.ReadIndexResponse m -> "ReadIndexReply index " + m.readIndex();
+            case Message.ReadIndexResponse m -> "ReadIndexResponse index " + m.readIndex();
         };
     }
 
@@ -49,10 +49,10 @@ final class TraceFormatter {
             case Effect.ReadDropped e -> "read " + e.readId() + " dropped";
             case Effect.RoleChanged e -> "is " + e.role() + " in term " + e.term() + ", leader " + e.leader();
             case Effect.ReadLog e -> "reads its log from " + e.fromIndex() + " to " + e.toIndex() + " for " + e.peer();
-            case Effect.SendSnapshot e -> "sends the store to " + e.peer();
+            case Effect.SendSnapshot e -> "sends a snapshot to " + e.peer();
             case Effect.InstallSnapshot e ->
-                "installs the store " + id(e.snapshot().id());
-            case Effect.DiskStalled e -> "is held up by its disk, tries to hand over to " + e.to();
+                "installs snapshot " + id(e.snapshot().id());
+            case Effect.DiskStalled e -> "has a stalled disk, transfers leadership to " + e.to();
             case Effect.TransferEnded e -> "transfer to " + e.to() + (e.completed() ? " completed" : " failed");
         };
     }

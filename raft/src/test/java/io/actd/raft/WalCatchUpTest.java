@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Entries that a leader has on disk only, and entries that it keeps in memory. */
+/** Which entries a leader keeps in memory, and how it catches up a peer from the WAL. */
 class WalCatchUpTest {
     private static final int ENTRY_BYTES = entries(1, 1).get(0).sizeBytes();
 
@@ -72,8 +72,8 @@ class WalCatchUpTest {
         assertEquals(2 * ENTRY_BYTES, node.raft.logBytes());
     }
 
-    private static UnaryOperator<RaftConfig> maxLogBytes(long bytes) {
-        return c -> new RaftConfig(c.self(), 10, 1, true, true, 512, 8 << 20, 1 << 20, 1 << 28, bytes);
+    private static UnaryOperator<RaftConfig.Builder> maxLogBytes(long bytes) {
+        return config -> config.maxLogBytes(bytes);
     }
 
     @Test
@@ -111,7 +111,7 @@ class WalCatchUpTest {
         assertEquals(List.of(2L), indices(node.lastSent(AppendEntries.class)));
         node.receive(node.ack(3, 2));
         assertEquals(new ReadLog(3, 3, 4, 1 << 20), node.seen(ReadLog.class).get(1));
-        node.on(read(3, 4)); // and what follows is in memory
+        node.on(read(3, 4)); // the remaining entries are in memory
         assertEquals(List.of(5L, 6L), indices(node.lastSent(AppendEntries.class)));
         assertTrue(node.seen(Effect.SendSnapshot.class).isEmpty());
     }
@@ -131,8 +131,7 @@ class WalCatchUpTest {
 
     @Test
     void windowIsFull_readsNothingUntilLossIsDetected() {
-        var node = SingleNodeFixture.leader(
-                c -> new RaftConfig(c.self(), 10, 1, true, true, 1, 8 << 20, 1 << 20, 1 << 28));
+        var node = SingleNodeFixture.leader(config -> config.maxInflightMessages(1));
         node.propose("t1", "t1", "t1").receive(node.ack(2, 4));
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 0))
                 .clearRecorded();
@@ -146,7 +145,7 @@ class WalCatchUpTest {
         assertEquals(List.of(2L, 3L, 3L), fromIndices(node));
     }
 
-    /** To apply the whole history takes longer than to send the store. */
+    /** Applying the whole log takes longer than sending a snapshot. */
     @Test
     void peerLogIsEmpty_snapshotIsSent() {
         var node = leader(0);

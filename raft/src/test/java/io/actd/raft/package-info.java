@@ -1,6 +1,4 @@
-/**
- * Tests of the Raft rules: for each sentence of the paper, as golden scenarios, and in simulations with random faults.
- */
+/** Tests of the Raft core: one per statement of the paper, golden scenarios, and simulations with random faults. */
 @NullMarked
 package io.actd.raft;
 

@@ -99,6 +99,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
 
     private final ApplierDependencies dependencies;
+    private final ActorRef<Report> owner;
     private final StateMachine state;
     private final PendingResponses pending;
     private final Clock clock;
@@ -117,25 +118,31 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private boolean flushInProgress;
 
-    private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, ApplierDependencies dependencies) {
+    private Applier(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            ApplierDependencies dependencies,
+            ActorRef<Report> owner) {
         super(context);
         context.setLoggerName(Applier.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
+        this.owner = owner;
         this.state = dependencies.state();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
         this.unflushed = dependencies.environment().memory().of(Budget.STORE);
         this.membership = state.membership();
         this.term = state.appliedTerm();
-        this.flusher = dependencies.flusher();
+        this.flusher = dependencies.actors().flusher();
         this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
         context.watchWith(flusher, FlusherTerminated.INSTANCE);
         timers.startTimerWithFixedDelay(FlushTick.INSTANCE, FLUSH_INTERVAL);
     }
 
-    /** Creates the applier, which continues from the state machine's applied index. */
-    public static Behavior<Command> create(ApplierDependencies dependencies) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, dependencies)));
+    /** Creates the applier, which continues from the state machine's applied index and reports to {@code owner}. */
+    public static Behavior<Command> create(ApplierDependencies dependencies, ActorRef<Report> owner) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new Applier(context, timers, dependencies, owner)));
     }
 
     @Override
@@ -203,13 +210,13 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
         }
         if (changed != null) membership = changed;
-        if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
-        if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
-        dependencies.owner().tell(new AppliedTo(state.appliedIndex(), changed));
+        if (!events.isEmpty()) dependencies.actors().watchHub().tell(new WatchHub.Published(events));
+        if (!leaseChanges.isEmpty()) dependencies.actors().lessor().tell(new Lessor.Changed(leaseChanges));
+        owner.tell(new AppliedTo(state.appliedIndex(), changed));
         completions.forEach(Runnable::run);
         if (state.appliedTerm() > term) {
             term = state.appliedTerm();
-            dependencies.owner().tell(new TermStarted(term));
+            owner.tell(new TermStarted(term));
         }
     }
 
@@ -270,8 +277,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         pending.disableRetriesUpTo(term);
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
-        dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
-        dependencies.owner().tell(new AppliedTo(state.appliedIndex(), membership));
+        dependencies
+                .actors()
+                .watchHub()
+                .tell(new WatchHub.Restored(state.store().revision()));
+        owner.tell(new AppliedTo(state.appliedIndex(), membership));
         releaseReads();
         getContext()
                 .getLog()
@@ -303,7 +313,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 state.appliedIndex());
         flushInProgress = false;
         unflushed.setUsedBytes(state.bufferedBytes());
-        dependencies.owner().tell(new StoreDurable(flushed.snapshot()));
+        owner.tell(new StoreDurable(flushed.snapshot()));
         if (unflushed.usedBytes() > FLUSH_BYTES) flush();
         applyCommitted();
     }

@@ -8,17 +8,22 @@ import io.actd.persistence.state.StateMachine;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Everything the applier works with.
+ * The collaborators of the {@link Applier}.
  *
- * @param owner the {@code RaftNode}
+ * @param state the state machine, which only the applier modifies
+ * @param pending the local requests that wait for their entries
+ * @param readExecutor runs reads whose index is applied
  */
 public record ApplierDependencies(
         StateMachine state,
         PendingResponses pending,
         ReadExecutor readExecutor,
-        ActorRef<Applier.Report> owner,
-        ActorRef<WatchHub.Command> watchHub,
-        ActorRef<Lessor.Command> lessor,
-        ActorRef<StoreFlusher.Command> flusher,
+        Actors actors,
         Environment environment,
-        MemberMetrics metrics) {}
+        MemberMetrics metrics) {
+    /** The actors that receive the results of applying: watch events, lease changes and flush batches. */
+    public record Actors(
+            ActorRef<WatchHub.Command> watchHub,
+            ActorRef<Lessor.Command> lessor,
+            ActorRef<StoreFlusher.Command> flusher) {}
+}

@@ -1,6 +1,7 @@
 package io.actd.actors.member;
 
 import io.actd.actors.api.RaftStatus;
+import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.ReadExecutor;
 import io.actd.actors.applier.StoreFlusher;
@@ -12,6 +13,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.role.RaftNodeDependencies;
+import io.actd.actors.role.RaftNodeSettings;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.snapshot.SnapshotSource;
@@ -175,53 +177,52 @@ final class MemberActors {
 
     private RaftNodeDependencies raftNodeDependencies(Listener listener) {
         var state = files.state();
-        return new RaftNodeDependencies(
+        var retention = new RaftNodeSettings.LogRetention(config.snapshotCount(), config.catchupEntries());
+        var settings = new RaftNodeSettings(
                 raftConfig(),
-                dependencies.environment(),
-                state,
-                pending,
-                new ReadExecutor(context.getSystem().executionContext()),
-                peers,
-                facade.connections(),
                 ServerVersion.parse(config.serverVersion()),
-                watchHub,
-                lessor,
-                flusher,
-                receiver,
-                walReader,
-                new SnapshotSource(
-                        state,
-                        identity,
-                        peers,
-                        dependencies.environment().clock(),
-                        SNAPSHOTS,
-                        dependencies.metrics().snapshots()),
-                listener::onStatus,
-                peerList,
                 config.heartbeat(),
                 config.initialTickAdvance(),
                 config.requestTimeout(),
-                config.snapshotCount(),
-                config.catchupEntries(),
+                retention);
+        var applier = new ApplierDependencies(
+                state,
+                pending,
+                new ReadExecutor(context.getSystem().executionContext()),
+                new ApplierDependencies.Actors(watchHub, lessor, flusher),
+                dependencies.environment(),
                 dependencies.metrics());
+        var snapshots = new SnapshotSource(
+                state,
+                identity,
+                peers,
+                dependencies.environment().clock(),
+                SNAPSHOTS,
+                dependencies.metrics().snapshots());
+        return new RaftNodeDependencies(
+                settings,
+                applier,
+                new RaftNodeDependencies.Peers(peers, facade.connections()),
+                new RaftNodeDependencies.Snapshots(snapshots, receiver),
+                walReader,
+                new RaftNodeDependencies.Listeners(listener::onStatus, peerList));
     }
 
     private RaftConfig raftConfig() {
         var defaults = RaftConfig.of(identity.memberId());
         var memory = dependencies.environment().memory();
         long proposals = memory.of(Budget.PROPOSALS).limitBytes();
-        return new RaftConfig(
-                identity.memberId(),
-                Math.toIntExact(
-                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()),
-                1,
-                config.preVote(),
-                defaults.checkQuorum(),
-                defaults.maxInflightMessages(),
-                Math.min(defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / MAX_LAGGING_PEERS),
-                defaults.maxMessageBytes(),
-                proposals,
-                memory.of(Budget.LOG).limitBytes() + memory.of(Budget.STORE).limitBytes() + proposals);
+        return RaftConfig.builder(identity.memberId())
+                .electionTicks(Math.toIntExact(
+                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()))
+                .preVote(config.preVote())
+                .maxInflightBytes(Math.min(
+                        defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / MAX_LAGGING_PEERS))
+                .maxUncommittedBytes(proposals)
+                .maxLogBytes(memory.of(Budget.LOG).limitBytes()
+                        + memory.of(Budget.STORE).limitBytes()
+                        + proposals)
+                .build();
     }
 
     /** Tells the other members that this one stops; nothing may be sent after it. */

@@ -8,24 +8,24 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * meanwhile.
  */
 final class CandidateBehavior extends RoleBehavior {
-    private final EffectExecutor effects;
+    private final RaftDriver driver;
 
-    CandidateBehavior(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
+    CandidateBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context);
-        this.effects = effects;
+        this.driver = driver;
     }
 
     @Override
     public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
         switch (command) {
-            case RaftNode.Propose propose -> effects.batcher().hold(propose.command());
-            case RaftNode.Read read -> effects.batcher().add(read);
-            case RaftNode.Shared shared -> effects.on(shared);
+            case RaftNode.Propose propose -> driver.batcher().hold(propose.command());
+            case RaftNode.Read read -> driver.batcher().add(read);
+            case RaftNode.Shared shared -> driver.on(shared);
         }
-        return switch (effects.status().role()) {
+        return switch (driver.status().role()) {
             case PRE_CANDIDATE, CANDIDATE -> this;
-            case FOLLOWER -> new FollowerBehavior(getContext(), effects).next();
-            case LEADER -> LeaderBehavior.becomeLeader(getContext(), effects);
+            case FOLLOWER -> new FollowerBehavior(getContext(), driver).next();
+            case LEADER -> LeaderBehavior.becomeLeader(getContext(), driver);
         };
     }
 }

@@ -46,7 +46,8 @@ final class ConfChangeQueue {
      */
     private @Nullable EtcdError checkPromotion(Raft raft, long memberId) {
         var leaderMatch = raft.matchIndex(self);
-        if (leaderMatch.isEmpty()) return EtcdError.LEADER_CHANGED; // this member was the leader when the request arrived
+        if (leaderMatch.isEmpty())
+            return EtcdError.LEADER_CHANGED; // this member was the leader when the request arrived
         var learnerMatch = raft.matchIndex(memberId);
         if (learnerMatch.isEmpty()) return EtcdError.MEMBER_NOT_FOUND;
         return learnerMatch.getAsLong() < leaderMatch.getAsLong() * 0.9 ? EtcdError.LEARNER_NOT_READY : null;

@@ -8,37 +8,37 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * leader is known.
  */
 final class FollowerBehavior extends RoleBehavior {
-    private final EffectExecutor effects;
+    private final RaftDriver driver;
 
-    FollowerBehavior(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
+    FollowerBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context);
-        this.effects = effects;
+        this.driver = driver;
     }
 
     @Override
     public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
         switch (command) {
             case RaftNode.Propose propose -> onPropose(propose);
-            case RaftNode.Read read -> effects.batcher().add(read);
-            case RaftNode.Shared shared -> effects.on(shared);
+            case RaftNode.Read read -> driver.batcher().add(read);
+            case RaftNode.Shared shared -> driver.on(shared);
         }
         return next();
     }
 
     private void onPropose(RaftNode.Propose propose) {
-        if (effects.status().hasLeader()) effects.batcher().add(propose.command());
-        else effects.batcher().hold(propose.command());
+        if (driver.status().hasLeader()) driver.batcher().add(propose.command());
+        else driver.batcher().hold(propose.command());
     }
 
     /** Returns the behavior for the Raft core's current role. */
     Behavior<RaftNode.Command> next() {
-        return switch (effects.status().role()) {
+        return switch (driver.status().role()) {
             case FOLLOWER -> {
-                effects.gather();
+                driver.scheduleBatch();
                 yield this;
             }
-            case PRE_CANDIDATE, CANDIDATE -> new CandidateBehavior(getContext(), effects);
-            case LEADER -> LeaderBehavior.becomeLeader(getContext(), effects);
+            case PRE_CANDIDATE, CANDIDATE -> new CandidateBehavior(getContext(), driver);
+            case LEADER -> LeaderBehavior.becomeLeader(getContext(), driver);
         };
     }
 }

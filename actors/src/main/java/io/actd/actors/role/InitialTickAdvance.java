@@ -39,12 +39,12 @@ final class InitialTickAdvance {
     }
 
     static InitialTickAdvance of(RaftNodeDependencies dependencies, Logger log) {
-        int advanceTicks = dependencies.initialTickAdvance()
-                ? Math.max(0, dependencies.raft().electionTicks() - REMAINING_TICKS)
-                : 0;
-        int windowTicks = Math.toIntExact(WINDOW_NANOS / dependencies.tick().toNanos());
+        var settings = dependencies.settings();
+        int advanceTicks =
+                settings.initialTickAdvance() ? Math.max(0, settings.raft().electionTicks() - REMAINING_TICKS) : 0;
+        int windowTicks = Math.toIntExact(WINDOW_NANOS / settings.tick().toNanos());
         return new InitialTickAdvance(
-                dependencies.connections(), log, dependencies.raft().self(), advanceTicks, windowTicks);
+                dependencies.peers().connections(), log, dependencies.memberId(), advanceTicks, windowTicks);
     }
 
     /** Returns the number of extra ticks to feed with the current one. Positive at most once. */

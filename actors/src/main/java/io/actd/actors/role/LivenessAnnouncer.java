@@ -7,7 +7,6 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.state.MembershipView;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Membership;
-import io.actd.raft.RaftConfig;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -27,16 +26,13 @@ final class LivenessAnnouncer {
     private final int periodTicks;
     private int ticks;
 
-    static LivenessAnnouncer of(RaftNodeDependencies dependencies) {
-        return new LivenessAnnouncer(dependencies, dependencies.raft());
-    }
-
-    private LivenessAnnouncer(RaftNodeDependencies dependencies, RaftConfig config) {
-        this.peers = dependencies.peers();
-        this.connections = dependencies.connections();
+    LivenessAnnouncer(RaftNodeDependencies dependencies) {
+        var config = dependencies.settings().raft();
+        this.peers = dependencies.peers().transport();
+        this.connections = dependencies.peers().connections();
         this.members = dependencies.state().members();
         this.self = config.self();
-        this.version = dependencies.version();
+        this.version = dependencies.settings().version();
         this.periodTicks = Math.max(1, config.electionTicks() / 2);
         // Announce on the first tick, because peers may be waiting for it.
         this.ticks = periodTicks - 1;

@@ -8,7 +8,6 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSender;
-import io.actd.actors.snapshot.SnapshotSenders;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalWriter;
 import io.actd.raft.Event;
@@ -113,7 +112,7 @@ public final class RaftNode extends RoleBehavior {
     }
 
     private final RaftNodeDependencies dependencies;
-    private final EffectExecutor effects;
+    private final RaftDriver driver;
 
     private RaftNode(ActorContext<Command> context, RaftNodeDependencies dependencies) {
         super(context);
@@ -123,19 +122,10 @@ public final class RaftNode extends RoleBehavior {
         var failpoints = dependencies.environment().failpoints();
         var walWriter = context.spawn(Supervision.stopOnFailure(WalWriter.create(log), failpoints), "wal-writer");
         var applier = context.spawn(
-                Supervision.stopOnFailure(Applier.create(dependencies.applierDependencies(report)), failpoints),
-                "applier");
+                Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints), "applier");
         context.watch(walWriter);
         context.watch(applier);
-        this.effects = new EffectExecutor(
-                context.getSelf(),
-                dependencies,
-                walWriter,
-                applier,
-                new SnapshotSenders<>(context, dependencies.snapshots(), failpoints, FromSender::new),
-                context.messageAdapter(SnapshotReceiver.OpenResponse.class, FromReceiver::new),
-                context.messageAdapter(Event.LogRead.class, FromWalReader::new),
-                context.getLog());
+        this.driver = new RaftDriver(context, dependencies, walWriter, applier);
     }
 
     /** Creates the Raft node, which spawns its WAL writer and applier and starts once the WAL is recovered. */
@@ -149,10 +139,10 @@ public final class RaftNode extends RoleBehavior {
             case FromWalWriter(WalWriter.Recovered recovered) -> {
                 return onRecovered(recovered);
             }
-            case Propose propose -> effects.batcher().hold(propose.command());
-            case Read read -> effects.batcher().add(read);
-            case ChangeMembers change -> effects.hold(change);
-            case TransferLeadership transfer -> effects.onTransfer(transfer);
+            case Propose propose -> driver.batcher().hold(propose.command());
+            case Read read -> driver.batcher().add(read);
+            case ChangeMembers change -> driver.onChangeMembers(change);
+            case TransferLeadership transfer -> driver.onTransferLeadership(transfer);
             // Peers resend their messages, and nothing else can arrive before the WAL is recovered.
             case Shared ignored -> {}
         }
@@ -163,9 +153,9 @@ public final class RaftNode extends RoleBehavior {
         return Behaviors.withTimers(timers -> {
             // A fixed delay would add the scheduler's granularity to each tick, about a tenth of every election
             // timeout.
-            timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.tick());
-            effects.start(recovered);
-            return new FollowerBehavior(getContext(), effects).next();
+            timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.settings().tick());
+            driver.start(recovered);
+            return new FollowerBehavior(getContext(), driver).next();
         });
     }
 }

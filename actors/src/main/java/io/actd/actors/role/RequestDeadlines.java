@@ -25,12 +25,9 @@ final class RequestDeadlines {
         this.changes = changes;
         this.reads = reads;
         this.timeouts = new TimeoutClassifier(
-                dependencies.connections(),
-                dependencies.raft().self(),
-                dependencies
-                        .tick()
-                        .multipliedBy(dependencies.raft().electionTicks())
-                        .toNanos());
+                dependencies.peers().connections(),
+                dependencies.memberId(),
+                dependencies.settings().electionTimeout().toNanos());
     }
 
     /** Records that a new leader has just become known. */
@@ -40,7 +37,7 @@ final class RequestDeadlines {
 
     void sweep(RaftStatus status, Membership membership) {
         long now = dependencies.environment().clock().nanoTime();
-        long deadline = now - dependencies.requestTimeout().toNanos();
+        long deadline = now - dependencies.settings().requestTimeout().toNanos();
         int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
@@ -48,8 +45,9 @@ final class RequestDeadlines {
         int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
         // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
         if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
-        proposals +=
-                dependencies.pending().expire(deadline, asked -> timeouts.classify(asked, now, status, membership));
+        proposals += dependencies
+                .pending()
+                .expire(deadline, received -> timeouts.classify(received, now, status, membership));
         for (int i = 0; i < proposals; i++) dependencies.metrics().proposalFailed();
     }
 }

@@ -169,7 +169,7 @@ final class WalQueue {
     /** Completes and returns the in-flight batch, and sends the next. */
     InFlightBatch onPersisted(long persistedBatchId) {
         var done = inFlight;
-        Invariant.check(done != null && persistedBatchId == batchId, "one-batch-under-way", persistedBatchId, batchId);
+        Invariant.check(done != null && persistedBatchId == batchId, "one-batch-in-flight", persistedBatchId, batchId);
         inFlight = null;
         writeNext();
         return Objects.requireNonNull(done);

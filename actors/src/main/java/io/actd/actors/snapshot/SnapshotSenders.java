@@ -58,8 +58,8 @@ public final class SnapshotSenders<C> {
         stop(peer);
         long id = ++lastTransferId;
         var name = "snapshot-sender-" + id;
-        long recentCutoffNanos =
-                source.clock().nanoTime() - source.settings().targetDuration().toNanos();
+        long recentCutoffNanos = source.clock().nanoTime()
+                - source.settings().throttle().targetDuration().toNanos();
         deliveredNanos.values().removeIf(delivered -> delivered - recentCutoffNanos < 0);
         boolean throttled = !deliveredNanos.containsKey(peer);
         var behavior = Supervision.stopOnFailure(

@@ -8,7 +8,7 @@ import io.actd.actors.member.ManualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A connection counts as broken after more than two seconds of silence. */
+/** A peer counts as disconnected after more than two seconds without a message. */
 class PeerConnectionsTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -13,7 +13,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The limit for waiting requests, and which commands may be proposed again. */
+/** The limits on pending requests, and which commands may be proposed again. */
 class PendingResponsesTest {
     private static final Outcome DONE = Outcome.failure(EtcdError.COMPACTED);
 
@@ -64,7 +64,7 @@ class PendingResponsesTest {
         var second = proposed(2, 6);
         var first = proposed(1, 5);
         proposed(3, 7);
-        proposed(4, 0); // held here: no leader was asked
+        proposed(4, 0); // held locally, never submitted
         proposed(5, 5);
         pending.complete(5, DONE);
         assertEquals(List.of(first, second), pending.takeLostBefore(7));
@@ -78,7 +78,7 @@ class PendingResponsesTest {
         assertEquals(List.of(), pending.takeLostBefore(9));
     }
 
-    /** The received store may contain the effect of such a command. Proposed again, it would have that effect twice. */
+    /** The snapshot may contain the effect of such a command, so a retry would apply it twice. */
     @Test
     void proposedBeforeSnapshotInstall_isNeverRetried() {
         proposed(1, 5);

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The applier changes to another store, on LevelDB, while readers still use the old one. */
+/** The applier switches to a snapshot, on LevelDB, while readers still use the old store. */
 class SnapshotInstallTest {
     @TempDir
     Path snap;
@@ -81,16 +81,15 @@ class SnapshotInstallTest {
         var files = new StoreFlusher.Storage(state, stores, "db");
         var flusher = kit.spawn(
                 StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.dispatcher());
-        applier = kit.spawn(Applier.create(new ApplierDependencies(
-                state,
-                new PendingResponses(100, environment.memory()),
-                new ReadExecutor(Runnable::run),
-                owner.ref(),
-                hub.ref(),
-                lessor.ref(),
-                flusher,
-                environment,
-                MemberMetrics.NONE)));
+        applier = kit.spawn(Applier.create(
+                new ApplierDependencies(
+                        state,
+                        new PendingResponses(100, environment.memory()),
+                        new ReadExecutor(Runnable::run),
+                        new ApplierDependencies.Actors(hub.ref(), lessor.ref(), flusher),
+                        environment,
+                        MemberMetrics.NONE),
+                owner.ref()));
     }
 
     @AfterEach
@@ -131,7 +130,7 @@ class SnapshotInstallTest {
                         : FishingOutcomes.continueAndIgnore());
     }
 
-    /** The store that the receiver hands over: a copy of the leader's present store. */
+    /** A snapshot of the leader's current store, as the receiver would provide it. */
     private ReceivedSnapshot received() {
         var flush = leader.beginFlush();
         if (flush != null) flush.run();

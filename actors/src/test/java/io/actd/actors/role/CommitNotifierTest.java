@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A leader of term 5 with the peers 2 and 3. §5.3 only requires that followers finally learn the commit index. */
+/** A leader of term 5 with peers 2 and 3. §5.3 only requires that followers eventually learn the commit index. */
 class CommitNotifierTest {
     private static final Duration HALF_DELAY = CommitNotifier.DELAY.dividedBy(2);
 
@@ -101,7 +101,8 @@ class CommitNotifierTest {
     }
 
     @Test
-    void peerRequestedReadIndex_isNotifiedBeforeResponse() { // thesis §6.4: it runs once that index is applied there
+    void peerRequestedReadIndex_isNotifiedBeforeResponse() { // thesis §6.4: the read runs once the follower has
+        // applied that index
         committed(2, 7);
         notifier.send(new Message.ReadIndexResponse(1, 2, 5, 4, 7));
         assertEquals(List.of("2 append 0 commit 7", "2 read at 7"), sent);

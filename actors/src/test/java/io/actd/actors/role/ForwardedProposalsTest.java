@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a follower sends again the proposals that it passed on. */
+/** When a follower resends the proposals that it has forwarded. */
 class ForwardedProposalsTest {
     private static final long MILLI = 1_000_000;
     private static final RaftStatus FOLLOWING = new RaftStatus(RoleName.FOLLOWER, 1, 5, 0);

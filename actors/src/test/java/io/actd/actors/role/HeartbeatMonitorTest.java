@@ -57,7 +57,7 @@ class HeartbeatMonitorTest {
         sentTo(2, 0);
         sentTo(2, 100);
         responseFrom(2, 150);
-        responseFrom(2, 250); // answers the second heartbeat, which was not timed
+        responseFrom(2, 250); // responds to the second heartbeat, which was not timed
         sentTo(2, 300);
         responseFrom(2, 301);
         assertEquals(List.of("2 in 150", "2 in 1"), reported);

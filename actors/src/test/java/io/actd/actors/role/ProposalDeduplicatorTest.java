@@ -11,7 +11,7 @@ import io.actd.raft.Message.ForwardedProposal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each batch reaches the log once, no matter how often and in which order its attempts arrive. */
+/** Each batch reaches the log once, however often and in whatever order its attempts arrive. */
 class ProposalDeduplicatorTest {
     private static final boolean RESENT = true;
 
@@ -29,7 +29,7 @@ class ProposalDeduplicatorTest {
     void attemptsInAnyOrder_exactlyOneIsAccepted() {
         assertTrue(accepts(2, 5, 10, !RESENT));
         assertFalse(accepts(2, 5, 10, RESENT));
-        assertTrue(accepts(2, 5, 11, RESENT)); // the first attempt was lost, or is late
+        assertTrue(accepts(2, 5, 11, RESENT)); // the first attempt was lost or is delayed
         assertFalse(accepts(2, 5, 11, RESENT));
         assertFalse(accepts(2, 5, 11, !RESENT));
         assertTrue(accepts(3, 5, 10, RESENT)); // a batch of another member
@@ -38,7 +38,7 @@ class ProposalDeduplicatorTest {
     @Test
     void newTerm_resetsHistoryAndRejectsOlderTerms() {
         assertTrue(accepts(2, 5, 10, !RESENT));
-        assertTrue(accepts(2, 6, 10, !RESENT)); // proposed again, for it is in no log of term 6
+        assertTrue(accepts(2, 6, 10, !RESENT)); // proposed again, because it is in no log of term 6
         assertFalse(accepts(2, 6, 10, RESENT));
         assertFalse(accepts(2, 5, 11, RESENT));
     }

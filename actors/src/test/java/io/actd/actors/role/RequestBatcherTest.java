@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Clients' requests between their arrival and the rules. */
+/** Client requests between their arrival and their submission to the Raft core. */
 class RequestBatcherTest {
     private final PendingResponses pending = new PendingResponses(10_000, MemoryBudgets.ofHeap(1 << 30));
     private final RequestBatcher batcher = new RequestBatcher(pending, MemberMetrics.NONE);
@@ -37,7 +37,7 @@ class RequestBatcherTest {
                 new ReadTask() {
                     @Override
                     public void run() {
-                        throw new AssertionError("nobody confirmed it");
+                        throw new AssertionError("the read was never confirmed");
                     }
 
                     @Override

@@ -25,8 +25,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
 /**
- * A store is first marked in the log, durably; then the applier gets it, then the rules hear of it. One store after the
- * other.
+ * Snapshots are installed one at a time: first recorded in the WAL, then given to the applier, then reported to the
+ * Raft core.
  */
 class SnapshotInstallerTest {
     private final TestInbox<SnapshotReceiver.Command> receiver = TestInbox.create();
@@ -92,7 +92,7 @@ class SnapshotInstallerTest {
         assertTrue(receiver.getAllReceived().isEmpty());
         assertNull(
                 installer.onOpenResponse(new SnapshotReceiver.Unavailable(metadata(100))),
-                "or what is older is applied");
+                "the core must keep waiting, or it would apply older entries");
         assertEquals(metadata(120), asked());
     }
 }

@@ -20,7 +20,7 @@ import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
-/** Which writes go into one batch, and in which order. */
+/** Which writes share a batch, and in which order batches are written. */
 class WalQueueTest {
     private static final SnapshotMetadata SNAPSHOT =
             new SnapshotMetadata(100, 3, Membership.of(Set.of(1L, 2L, 3L), Set.of()));
@@ -63,7 +63,8 @@ class WalQueueTest {
         assertEquals(List.of(vote), queue.onPersisted(1).thenSend());
     }
 
-    // The batch has only the mark and the commit index that makes it valid. So a torn write can keep nothing else.
+    // The batch has only the snapshot record and the commit index that validates it, so a torn write cannot keep
+    // anything else.
     @Test
     void restart_isWrittenInOrderAsSeparateBatch() {
         persist(new HardState(3, 1, 50), 51, 55);
@@ -82,7 +83,7 @@ class WalQueueTest {
         assertEquals(2, written().entries().size());
     }
 
-    // Otherwise the mark would no longer count (spec FM-29).
+    // A lower commit index would invalidate the snapshot record (spec FM-29).
     @Test
     void afterRestart_savedCommitIndexNeverDecreases() {
         queue.onRecovered(new HardState(2, 1, 50), 0);

@@ -45,7 +45,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A leader with a store, a follower that has little of it, and a connection between them that can fail. */
+/** A leader with a store, a follower with an empty one, and a faulty connection between them. */
 final class SnapshotTransferFixture implements AutoCloseable {
     static final long LEADER = 1;
     static final long FOLLOWER = 2;
@@ -53,13 +53,11 @@ final class SnapshotTransferFixture implements AutoCloseable {
     static final SnapshotSettings FAST = new SnapshotSettings(
             200,
             4,
-            1L << 40,
-            Duration.ofSeconds(1),
-            Duration.ofMillis(1),
+            new SnapshotSettings.Throttle(1L << 40, Duration.ofSeconds(1), Duration.ofMillis(1)),
             Duration.ofMillis(20),
             Duration.ofSeconds(20));
 
-    /** Messages to the owner of the senders, which is the Raft node in a member. */
+    /** Messages to the owner of the senders, which in production is the Raft node. */
     sealed interface Owner {
         record Begin(long peer) implements Owner {}
 
@@ -95,7 +93,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     final StoreDirectories stores = new StoreDirectories(new MemoryBackends(), environment, SNAP);
     final StateMachine leader = state(new MemoryBackend());
     final StateMachine follower;
-    /** The reports to the metrics, in order, without times. */
+    /** The calls to the metrics, in order, without durations. */
     final List<String> reported = new CopyOnWriteArrayList<>();
 
     private final SnapshotMetrics metrics = new SnapshotMetrics() {
@@ -209,12 +207,12 @@ final class SnapshotTransferFixture implements AutoCloseable {
         public void introduce(PeerAddress peer) {}
     }
 
-    /** Sets what arrives for each message sent from now on. */
+    /** Maps each message sent from now on to the messages that arrive. */
     void injectFaults(Function<PeerMessage, List<PeerMessage>> newFaults) {
         injectFaults = newFaults;
     }
 
-    /** The leader applies so many puts and flushes. Returns the mark that a copy made now would have. */
+    /** Applies that many puts on the leader and flushes. Returns the metadata that a snapshot taken now would have. */
     SnapshotMetadata write(int puts) {
         for (int i = 0; i < puts; i++) put(leader);
         flush(leader);
@@ -266,7 +264,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
         return probe.receiveMessage();
     }
 
-    /** Checks that the transfer was delivered up to that mark, and that the follower can install the store. */
+    /** Checks that this snapshot was delivered and that the follower can install it. */
     void assertInstalls(SnapshotMetadata metadata) {
         var store =
                 assertInstanceOf(SnapshotReceiver.Opened.class, open(metadata)).snapshot();

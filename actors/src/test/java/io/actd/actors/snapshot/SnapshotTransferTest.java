@@ -25,14 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends a copy of the store over a connection that loses, repeats and damages messages. */
+/** Sends snapshots over a connection that loses, duplicates and corrupts messages. */
 class SnapshotTransferTest {
     private static final SnapshotSettings SHORT_TIMEOUT = new SnapshotSettings(
             200,
             4,
-            1L << 40,
-            Duration.ofSeconds(1),
-            Duration.ofMillis(1),
+            new SnapshotSettings.Throttle(1L << 40, Duration.ofSeconds(1), Duration.ofMillis(1)),
             Duration.ofMillis(20),
             Duration.ofMillis(300));
 
@@ -74,9 +72,7 @@ class SnapshotTransferTest {
         var slow = new SnapshotSettings(
                 1000,
                 4,
-                100_000,
-                Duration.ofSeconds(8),
-                Duration.ofMillis(1),
+                new SnapshotSettings.Throttle(100_000, Duration.ofSeconds(8), Duration.ofMillis(1)),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(20));
         long second = 1_000_000_000;
@@ -103,15 +99,19 @@ class SnapshotTransferTest {
     }
 
     /**
-     * If clients write more during a transfer than the log may keep, the peer needs a faster second transfer to catch
+     * If clients write more during a transfer than the log may retain, the peer needs a faster second transfer to catch
      * up.
      */
     @Test
     void secondTransferRightAfterFirst_isNotThrottled() throws IOException {
         var never = new SnapshotSettings(
-                1000, 4, 1, Duration.ofDays(1), Duration.ofMillis(1), Duration.ofMillis(20), Duration.ofSeconds(20));
+                1000,
+                4,
+                new SnapshotSettings.Throttle(1, Duration.ofDays(1), Duration.ofMillis(1)),
+                Duration.ofMillis(20),
+                Duration.ofSeconds(20));
         try (var fixture = new SnapshotTransferFixture(never)) {
-            fixture.write(2); // a chunk
+            fixture.write(2); // fits into one chunk
             fixture.begin();
             assertTrue(fixture.awaitFinished().delivered());
             var newer = fixture.write(300);
@@ -206,7 +206,7 @@ class SnapshotTransferTest {
             fixture.injectFaults(List::of);
             var metadata = fixture.write(10);
             fixture.begin();
-            first.forEach(fixture::deliver); // late
+            first.forEach(fixture::deliver); // delayed
             assertTrue(fixture.awaitFinished().delivered());
             fixture.assertInstalls(metadata);
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The state with which the rules start, from the batches that were written. */
+/** Recovers the Raft core's initial state from the batches in the WAL. */
 class ReplayTest {
     private static final Membership THREE = Membership.of(Set.of(1L, 2L, 3L), Set.of());
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lost messages are sent again (§5.3), and repeated messages change nothing (§5.5): one test for each sentence. */
-class DuplicateProposalTest {
+/** Lost messages are resent (§5.3), and duplicates change nothing (§5.5): one test per statement. */
+class DuplicateMessageTest {
     private static AppendEntriesResponse ack(long index) {
         return new AppendEntriesResponse(1, 2, 1, index, false, EntryId.ZERO);
     }
@@ -24,7 +24,7 @@ class DuplicateProposalTest {
         return node.sent(AppendEntries.class).stream().filter(m -> m.to() == 3).count();
     }
 
-    // §5.3: appends are repeated without end, also behind the commit, until every follower has everything.
+    // §5.3: appends are retried indefinitely, even after the commit, until every follower has all entries.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void peerLacksCommittedEntry_appendIsRetriedIndefinitely(boolean respondedBefore) {
@@ -44,7 +44,7 @@ class DuplicateProposalTest {
         assertEquals(0, appendsToThree(node));
     }
 
-    // §5.3, §5.5: heartbeats to a silent peer are repeated, too. Its first answer shows which entries it misses.
+    // §5.3, §5.5: a silent peer keeps getting heartbeats. Its first response reveals which entries it lacks.
     @Test
     void peerSilentForLong_catchesUpWhenItResponds() {
         var group = TestGroup.of(1, 2, 3).elect(1);
@@ -58,7 +58,7 @@ class DuplicateProposalTest {
         assertEquals(List.of("a"), group.commands(3));
     }
 
-    // §5.5: entries that are there already are ignored.
+    // §5.5: entries that are already in the log are ignored.
     @Test
     void appendReceivedTwice_changesNothing() {
         var node = SingleNodeFixture.inTerm(1);
@@ -78,7 +78,7 @@ class DuplicateProposalTest {
         assertNothingWritten(node, id(1, 3), 1);
     }
 
-    // §5.5: the follower died between writing and answering, so the same request comes again.
+    // §5.5: the follower crashed between writing and responding, so the request is resent.
     @Test
     void appendReceivedAgainAfterARestart_isOnlyAcknowledged() {
         var node =
@@ -102,7 +102,7 @@ class DuplicateProposalTest {
         assertTrue(node.seen(Effect.Persist.class).isEmpty());
     }
 
-    // Figure 2: matchIndex never falls.
+    // Figure 2: matchIndex never decreases.
     @Test
     void duplicateOrLateAcks_changeNothing() {
         var node = SingleNodeFixture.leader().propose("a", "b");
@@ -112,7 +112,7 @@ class DuplicateProposalTest {
         assertTrue(node.seen(Effect.class).isEmpty());
     }
 
-    // §5.3, Leader Append-Only: the leader makes differing logs of peers equal to its own, and never rewrites its own.
+    // §5.3, Leader Append-Only: the leader overwrites diverging peer logs, never its own.
     @Test
     void peerLogsDiverge_leaderOnlyAppends() {
         var node = SingleNodeFixture.inTerm(2, 1, 2, 2).elect();

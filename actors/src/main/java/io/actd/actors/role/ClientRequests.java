@@ -1,0 +1,176 @@
+package io.actd.actors.role;
+
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.raft.Effect;
+import io.actd.raft.Entry;
+import io.actd.raft.Event;
+import io.actd.raft.Message;
+import io.actd.raft.Payload;
+import io.actd.raft.Raft;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks client requests from their arrival until the Raft core has accepted them, and holds, retries or fails those
+ * that it drops. Methods that submit requests return the event for the core; they never call it.
+ */
+final class ClientRequests {
+    private final RaftNodeDependencies dependencies;
+    private final PendingResponses pending;
+    private final RequestBatcher batcher;
+    private final ForwardedProposals forwarded;
+    private final ConfChangeQueue changes;
+    private final LeaderTransfers transfers;
+    private final ReadQueue reads = new ReadQueue();
+    private final RequestDeadlines deadlines;
+
+    ClientRequests(RaftNodeDependencies dependencies) {
+        this.dependencies = dependencies;
+        this.pending = dependencies.pending();
+        this.batcher = new RequestBatcher(pending, dependencies.metrics());
+        this.forwarded = new ForwardedProposals(dependencies.memberId(), pending, this::resend);
+        this.changes = new ConfChangeQueue(pending, dependencies.memberId());
+        this.transfers = new LeaderTransfers(pending);
+        this.deadlines = new RequestDeadlines(dependencies, batcher, changes, reads);
+    }
+
+    RequestBatcher batcher() {
+        return batcher;
+    }
+
+    LeaderTransfers transfers() {
+        return transfers;
+    }
+
+    RequestDeadlines deadlines() {
+        return deadlines;
+    }
+
+    /** Requeues deferred proposals and resends lost ones. */
+    void tick(RaftStatus status) {
+        batcher.tick();
+        forwarded.tick(status, nanoTime());
+    }
+
+    // ---- submitting
+
+    /** Takes the batched proposals; null if there are none. */
+    @Nullable
+    Event takeProposals(long term) {
+        var proposals = batcher.takeProposals(term);
+        return proposals.isEmpty() ? null : new Event.Propose(Entry.Type.NORMAL, proposals);
+    }
+
+    /** Takes the batched reads; null if there are none. */
+    @Nullable
+    Event takeReads(long term) {
+        var batch = batcher.takeReads(term);
+        return batch.isEmpty() ? null : new Event.ReadIndex(reads.register(batch, term));
+    }
+
+    void addConfChange(RaftNode.ChangeMembers change) {
+        changes.add(ConfChangeProposal.local(change, nanoTime()));
+    }
+
+    /** Takes the next membership change; null if there is none or it was rejected. */
+    @Nullable
+    Event takeConfChange(Raft raft) {
+        var next = changes.next(raft);
+        return next == null ? null : new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next));
+    }
+
+    /** Proposes again the commands that were lost with leaders of earlier terms (§8), which is now certain. */
+    void onTermStarted(long term) {
+        pending.takeLostBefore(term).forEach(batcher::add);
+    }
+
+    // ---- reads
+
+    /** Returns the reads of a batch whose read index is known; empty if they have expired. */
+    List<ReadTask> takeReadyReads(long readId) {
+        return reads.takeReady(readId);
+    }
+
+    /** Retries the reads if the leader stays the same. Otherwise they fail once the next one is known (spec RG-3). */
+    void onReadDropped(long readId) {
+        reads.takeDropped(readId).forEach(batcher::retry);
+    }
+
+    // ---- forwarded proposals
+
+    void onForwarded(Message.ForwardedProposal proposal) {
+        forwarded.onSent(proposal, nanoTime());
+    }
+
+    void onUnsent(Message.ForwardedProposal proposal) {
+        forwarded.reclaim(proposal).forEach(batcher::defer);
+    }
+
+    void onRejectedByLeader(PeerMessage.ProposalsRejected rejection) {
+        for (long requestId : rejection.requestIds()) {
+            // A request that is no longer proposed in that term may be on its way to a later leader.
+            if (!pending.isProposedIn(rejection.term(), requestId)) continue;
+            dependencies.metrics().proposalFailed();
+            pending.complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    private void resend(PeerMessage.RepeatedProposal proposal) {
+        if (dependencies.state().members().allows(Feature.PROPOSALS_REPEATED))
+            dependencies.peers().transport().send(proposal);
+    }
+
+    // ---- dropped proposals
+
+    /** Holds or fails proposals that the Raft core dropped in {@code term}. */
+    void onProposalDropped(Effect.ProposalDropped dropped, long term) {
+        long self = dependencies.memberId();
+        if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
+            var ids = dropped.payloads().stream().map(Command::requestIdOf).toList();
+            dependencies.peers().transport().send(new PeerMessage.ProposalsRejected(self, dropped.from(), term, ids));
+            return;
+        }
+        for (Payload payload : dropped.payloads()) {
+            if (payload instanceof Command command) {
+                onDropped(command, dropped.reason());
+            } else if (payload instanceof ConfChangeProposal change) {
+                onDropped(change, dropped.reason());
+            } else if (dropped.reason() == Effect.DropReason.CONF_CHANGE_PENDING) {
+                // A forwarded change waits for the previous one, like a local change.
+                changes.add(ConfChangeProposal.forwarded(payload, nanoTime()));
+            }
+        }
+    }
+
+    private void onDropped(Command command, Effect.DropReason reason) {
+        switch (reason) {
+            case NO_LEADER -> batcher.hold(command);
+            case LOG_FULL -> batcher.reject(command, EtcdError.TOO_MANY_REQUESTS);
+            case CONF_CHANGE_PENDING, NOT_A_MEMBER -> batcher.reject(command, EtcdError.PROPOSAL_DROPPED);
+        }
+    }
+
+    private void onDropped(ConfChangeProposal change, Effect.DropReason reason) {
+        switch (reason) {
+            case NO_LEADER, CONF_CHANGE_PENDING -> changes.putBack(change); // spec M-6
+            case LOG_FULL -> reject(change, EtcdError.TOO_MANY_REQUESTS);
+            case NOT_A_MEMBER -> reject(change, EtcdError.PROPOSAL_DROPPED);
+        }
+    }
+
+    private void reject(ConfChangeProposal change, EtcdError error) {
+        changes.reject(change, error);
+        if (change.requestId() != 0) dependencies.metrics().proposalFailed();
+    }
+
+    private long nanoTime() {
+        return dependencies.environment().clock().nanoTime();
+    }
+}
