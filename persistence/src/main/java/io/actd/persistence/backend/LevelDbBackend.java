@@ -440,7 +440,10 @@ public final class LevelDbBackend implements Backend {
                 key = Arrays.copyOfRange(record.getKey(), 1, record.getKey().length);
                 value = record.getValue();
                 return true;
-            } catch (RuntimeException e) { // the iterator wraps LevelDB's errors, including corruption, in plain RuntimeExceptions
+            } catch (
+                    RuntimeException
+                            e) { // the iterator wraps LevelDB's errors, including corruption, in plain
+                                 // RuntimeExceptions
                 throw wrapFailure(e);
             }
         }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoltWriter {
     /** The page size of written files. */
     public static final int PAGE_BYTES = 4096;
+
     static final int LEAF_BYTES = 64 << 10;
 
     private static final int FIRST_PAGE = 2;

@@ -39,8 +39,7 @@ record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
         in.get(magic);
         if (!Arrays.equals(magic, MAGIC)) throw new CorruptSnapshotException("not a snapshot: wrong magic bytes");
         byte version = in.get();
-        if (version != VERSION)
-            throw new CorruptSnapshotException("unsupported snapshot version " + version);
+        if (version != VERSION) throw new CorruptSnapshotException("unsupported snapshot version " + version);
         long clusterId = in.getLong();
         long index = in.getLong();
         long term = in.getLong();

@@ -72,7 +72,8 @@ public final class SnapshotRestorer implements AutoCloseable {
         if (complete) throw new CorruptSnapshotException("chunk after the last one");
         decoder.add(chunk);
         if (decoder.isFinished() != last)
-            throw new CorruptSnapshotException(last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
+            throw new CorruptSnapshotException(
+                    last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
         if (last) complete();
     }
 

@@ -32,7 +32,8 @@ final class AppliedState {
     AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         this.backend = backend;
         this.leases = LeaseTable.load(backend);
-        this.store = MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
+        this.store =
+                MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
         this.alarms = AlarmTable.load(backend);
         this.cluster = ClusterTable.load(backend, options.version());
         this.consistentIndex = ConsistentIndex.load(backend);

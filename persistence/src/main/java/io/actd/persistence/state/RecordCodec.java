@@ -30,7 +30,8 @@ final class RecordCodec {
     }
 
     static long uint64(byte[] bytes) {
-        if (bytes.length != Long.BYTES) throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
+        if (bytes.length != Long.BYTES)
+            throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
         long number = 0;
         for (byte b : bytes) number = number << 8 | (b & 0xff);
         return number;

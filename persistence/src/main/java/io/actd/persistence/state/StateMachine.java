@@ -67,7 +67,6 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-
     private final Environment environment;
     private final Options options;
     private final ResponseHeaders headers;

@@ -117,7 +117,8 @@ public final class WalEntryReader {
                 switch (record.type()) {
                     case RecordFrame.ENTRY -> {
                         var entry = RecordDecoder.entry(segment.path(), record);
-                        if (ids.isEmpty() && entry.index() >= from) return true; // a received snapshot has replaced them
+                        if (ids.isEmpty() && entry.index() >= from)
+                            return true; // a received snapshot has replaced them
                         add(entry, new Position(segment.name().sequence(), record.offset(), before));
                     }
                     case RecordFrame.SNAPSHOT ->

@@ -167,7 +167,8 @@ class StateMachineTest {
                 int all = hash();
                 long revision = machine.state().store().revision();
                 var leases = machine.state().leases().all();
-                if (commands.below(2) == 0) machine.state().beginFlush(); // a flush batch that never reaches the backend
+                if (commands.below(2) == 0)
+                    machine.state().beginFlush(); // a flush batch that never reaches the backend
                 var repeated = machine.crash();
                 var at = "seed " + seed + " step " + step;
                 var results = machine.results();

@@ -197,7 +197,8 @@ class WalCrashTest {
             var attempted = pending == null ? batch(null) : pending;
             boolean snapshotMoved = !found.snapshot().equals(snapshot);
             assertTrue(
-                    !snapshotMoved || found.snapshot().equals(attempted.snapshot()), () -> "snapshot " + found.snapshot());
+                    !snapshotMoved || found.snapshot().equals(attempted.snapshot()),
+                    () -> "snapshot " + found.snapshot());
             boolean newState = found.hardState().equals(attempted.hardState());
             assertTrue(
                     newState
@@ -205,7 +206,8 @@ class WalCrashTest {
                                     && found.hardState().votedFor() == hardState.votedFor()
                                     && found.hardState().commitIndex() <= hardState.commitIndex()),
                     () -> "hard state " + found.hardState() + ", acknowledged " + hardState);
-            if (isReceived(attempted)) assertTrue(snapshotMoved == newState, "snapshot and hard state take effect together");
+            if (isReceived(attempted))
+                assertTrue(snapshotMoved == newState, "snapshot and hard state take effect together");
             for (int count = attempted.entries().size(); count >= 0; count--) {
                 var possible = isReceived(attempted) && snapshotMoved
                         ? List.<Entry>of()
