@@ -90,7 +90,9 @@ class GatewayTest {
                 .setKey(ByteString.copyFromUtf8(prefix))
                 .setRangeEnd(ByteString.copyFromUtf8(prefix + "~"))
                 .build();
-        return ((RangeResponse) ((Outcome.Success) server.member().state().range(range)).response()).getCount();
+        return ((RangeResponse)
+                        ((Outcome.Success) server.member().state().reader().range(range)).response())
+                .getCount();
     }
 
     @Test

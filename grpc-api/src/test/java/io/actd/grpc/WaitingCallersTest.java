@@ -115,7 +115,7 @@ class WaitingCallersTest {
                 .setRangeEnd(TestServer.bytes("l0"))
                 .build();
         return ((io.actd.protocol.api.RangeResponse) ((io.actd.protocol.Outcome.Success)
-                                server.member().state().range(all))
+                                server.member().state().reader().range(all))
                         .response())
                 .getCount();
     }

@@ -154,7 +154,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void releaseFlushed() {
         if (waitingForFlush.isEmpty()) return;
         long flushed;
-        try (var view = state.flushedView()) {
+        try (var view = state.maintenance().flushedView()) {
             flushed = ConsistentIndexReader.of(view).index();
         }
         waitingForFlush.removeIf(after -> {
@@ -227,7 +227,8 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (defragmenting || !state.store().isFragmented()) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
-                () -> state.defragment(LockSupport::parkNanos), getContext().getExecutionContext());
+                () -> state.maintenance().defragment(LockSupport::parkNanos),
+                getContext().getExecutionContext());
         getContext().pipeToSelf(done, (none, failure) -> new Defragmented(failure));
     }
 

@@ -75,7 +75,8 @@ final class StoreHasher {
         if (current == null) return null;
         run = null; // unless there is more to read
         try {
-            if (current.step(Math.clamp(state.dbSizeInUseBytes() / STEPS, MIN_STEP_BYTES, MAX_STEP_BYTES))) {
+            if (current.step(
+                    Math.clamp(state.maintenance().dbSizeInUseBytes() / STEPS, MIN_STEP_BYTES, MAX_STEP_BYTES))) {
                 run = current;
                 return null;
             }

@@ -83,8 +83,6 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
     private static StateMachine load(
             MemberConfig config, Environment environment, Backend store, ResponseHeaders headers, long lastIndex) {
         var options = new StateMachine.Options(
-                config.self().getID(),
-                config.clusterId(),
                 config.quotaBytes(),
                 config.minLeaseTtlSeconds(),
                 config.reconfiguration().maxLearners(),

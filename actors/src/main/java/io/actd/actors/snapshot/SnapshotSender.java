@@ -93,7 +93,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         this.owner = owner;
         this.encoder = source.openEncoder();
         this.throttled = throttled;
-        this.storeBytes = source.state().dbSizeBytes();
+        this.storeBytes = source.state().maintenance().dbSizeBytes();
         this.startNanos = now();
         this.lastAckNanos = startNanos;
         this.lastSendNanos = startNanos;

@@ -99,7 +99,7 @@ class SnapshotInstallTest {
     }
 
     private StateMachine state(BufferedBackend backend) {
-        var options = new StateMachine.Options(1, 9, 0, 2);
+        var options = StateMachine.Options.DEFAULTS;
         return StateMachine.open(backend, environment, options, revision -> ResponseHeader.newBuilder()
                 .setRevision(revision)
                 .build());
@@ -153,7 +153,7 @@ class SnapshotInstallTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFromUtf8("l"))
                 .build();
-        var ok = assertInstanceOf(Outcome.Success.class, state.range(all));
+        var ok = assertInstanceOf(Outcome.Success.class, state.reader().range(all));
         return assertInstanceOf(RangeResponse.class, ok.response());
     }
 
@@ -198,14 +198,14 @@ class SnapshotInstallTest {
     }
 
     private static Outcome hashKv(StateMachine state) {
-        return state.hashKv(HashKVRequest.getDefaultInstance());
+        return state.maintenance().hashKv(HashKVRequest.getDefaultInstance());
     }
 
     @Test
     void cursorOpenDuringInstall_keepsOldStoreUntilClosed() {
         write(100);
         applyTo(20);
-        try (var view = state.flushedView();
+        try (var view = state.maintenance().flushedView();
                 var records = view.scan(Bucket.KEY, new byte[0], null)) {
             applier.tell(new Applier.Install(received()));
             awaitApplied(100);

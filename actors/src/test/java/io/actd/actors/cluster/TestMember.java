@@ -248,6 +248,7 @@ final class TestMember {
 
     private Outcome range(String key) {
         return api().state()
+                .reader()
                 .range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .build());
@@ -352,7 +353,8 @@ final class TestMember {
     }
 
     HashKVResponse hash() {
-        return (HashKVResponse) ((Outcome.Success) api().state().hashKv(HashKVRequest.getDefaultInstance())).response();
+        return (HashKVResponse)
+                ((Outcome.Success) api().state().maintenance().hashKv(HashKVRequest.getDefaultInstance())).response();
     }
 
     /** Waits until the log in memory is as short as it can be. */

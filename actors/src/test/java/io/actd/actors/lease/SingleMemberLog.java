@@ -80,10 +80,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
         memory = environment.memory();
         state = StateMachine.open(
-                new BufferedBackend(engine, failpoints),
-                environment,
-                new StateMachine.Options(MEMBER, CLUSTER, 0, 2),
-                this::header);
+                new BufferedBackend(engine, failpoints), environment, StateMachine.Options.DEFAULTS, this::header);
         index = state.appliedIndex();
     }
 

@@ -34,7 +34,7 @@ class ForceNewClusterTest {
     private final StateMachine state = StateMachine.open(
             new BufferedBackend(new MemoryBackend(), environment.failpoints()),
             environment,
-            new StateMachine.Options(1, 9, 0, 2),
+            StateMachine.Options.DEFAULTS,
             revision -> ResponseHeader.getDefaultInstance());
     private final List<Entry> log = new ArrayList<>();
 

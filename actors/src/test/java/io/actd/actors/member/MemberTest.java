@@ -172,6 +172,7 @@ class MemberTest {
             @Override
             public void run() {
                 result.complete(api.state()
+                        .reader()
                         .range(RangeRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))
                                 .build()));

@@ -44,7 +44,7 @@ class SnapshotInstallerTest {
     private static ReceivedSnapshot store(SnapshotMetadata metadata) {
         var environment =
                 new Environment(Clock.system(), new SimulatedDisk(), new SplittableRandom(1), new Failpoints());
-        var options = new StateMachine.Options(1, 9, 0, 2);
+        var options = StateMachine.Options.DEFAULTS;
         var state = StateMachine.open(
                 new BufferedBackend(new MemoryBackend(), environment.failpoints()),
                 environment,

@@ -151,7 +151,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
         return StateMachine.open(
                 new BufferedBackend(backend, environment.failpoints()),
                 environment,
-                new StateMachine.Options(LEADER, 9, 0, 2),
+                StateMachine.Options.DEFAULTS,
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
     }
 

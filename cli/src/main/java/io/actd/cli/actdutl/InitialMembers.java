@@ -103,10 +103,7 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
         var environment = DataDirBuilder.ENVIRONMENT;
         var buffer = new BufferedBackend(new EmptyBackend(), environment.failpoints());
         var state = StateMachine.open(
-                buffer,
-                environment,
-                new StateMachine.Options(self, clusterId, 0, 0),
-                revision -> ResponseHeader.getDefaultInstance());
+                buffer, environment, StateMachine.Options.DEFAULTS, revision -> ResponseHeader.getDefaultInstance());
         long index = 0;
         for (var member : members) {
             var change = Payload.of(ConfChanges.bootstrap(member));

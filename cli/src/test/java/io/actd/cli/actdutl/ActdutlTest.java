@@ -164,7 +164,7 @@ class ActdutlTest {
         assertFails(1, "expected sha256 [", restore());
         Files.write(snapshot, Arrays.copyOf(whole, 10_000));
         assertFails(1, "snapshot missing hash but --skip-hash-check=false", restore());
-        assertFails(1, "damaged at page 2: the file ends here", restore("--skip-hash-check"));
+        assertFails(1, "corrupt at page 2: the file ends here", restore("--skip-hash-check"));
         Files.writeString(snapshot, "something else");
         assertFails(1, "not a file of bbolt", restore("--skip-hash-check"));
         assertEquals(List.of("s.db"), List.copyOf(files()));

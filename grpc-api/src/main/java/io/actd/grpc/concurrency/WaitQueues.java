@@ -235,8 +235,9 @@ public final class WaitQueues {
     }
 
     private RangeResponse read(ByteString key) {
-        return (RangeResponse)
-                ok(member.state().range(RangeRequest.newBuilder().setKey(key).build()));
+        return (RangeResponse) ok(member.state()
+                .reader()
+                .range(RangeRequest.newBuilder().setKey(key).build()));
     }
 
     private static Message ok(Outcome outcome) {

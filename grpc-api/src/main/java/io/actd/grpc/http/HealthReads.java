@@ -45,7 +45,7 @@ final class HealthReads {
 
     private String read() {
         try {
-            return switch (member.state().range(ONE_KEY)) {
+            return switch (member.state().reader().range(ONE_KEY)) {
                 case Outcome.Success ok -> "";
                 case Outcome.Failure rejected -> rejected.error().text();
             };

@@ -51,7 +51,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
         @Override
         public boolean isLong(StateMachine state) {
-            return state.isLong(request);
+            return state.reader().isLong(request);
         }
 
         @Override
@@ -66,12 +66,12 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
         @Override
         public Outcome read(StateMachine state) {
-            return state.range(request);
+            return state.reader().range(request);
         }
 
         @Override
         public ResponseReader open(StateMachine state, MemoryBudgets.Share memory) {
-            return state.openRange(request, memory);
+            return state.reader().openRange(request, memory);
         }
     }
 
@@ -83,7 +83,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
         @Override
         public boolean isLong(StateMachine state) {
-            return state.isLong(request);
+            return state.reader().isLong(request);
         }
 
         @Override
@@ -93,12 +93,12 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
         @Override
         public Outcome read(StateMachine state) {
-            return state.readOnlyTxn(request);
+            return state.reader().readOnlyTxn(request);
         }
 
         @Override
         public ResponseReader open(StateMachine state, MemoryBudgets.Share memory) {
-            return state.openTxn(request, memory);
+            return state.reader().openTxn(request, memory);
         }
     }
 

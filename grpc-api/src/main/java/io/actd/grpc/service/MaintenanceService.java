@@ -94,8 +94,8 @@ public final class MaintenanceService implements Maintenance {
         var response = StatusResponse.newBuilder()
                 .setHeader(member.header(state.store().revision()))
                 .setVersion(config.serverVersion())
-                .setDbSize(state.dbSizeBytes())
-                .setDbSizeInUse(state.dbSizeInUseBytes())
+                .setDbSize(state.maintenance().dbSizeBytes())
+                .setDbSizeInUse(state.maintenance().dbSizeInUseBytes())
                 .setDbSizeQuota(Math.max(0, config.quotaBytes()))
                 .setLeader(raft.leader())
                 .setRaftIndex(raft.commitIndex())
@@ -153,7 +153,9 @@ public final class MaintenanceService implements Maintenance {
         var call = UnaryCall.current();
         member.blockingExecutor()
                 .execute(new StateRead(
-                        call, () -> member.state().hash(), (success, nanos) -> metrics.recordHash(false, nanos)));
+                        call,
+                        () -> member.state().maintenance().hash(),
+                        (success, nanos) -> metrics.recordHash(false, nanos)));
         return call.response();
     }
 
@@ -164,7 +166,7 @@ public final class MaintenanceService implements Maintenance {
         member.blockingExecutor()
                 .execute(new StateRead(
                         call,
-                        () -> member.state().hashKv(request),
+                        () -> member.state().maintenance().hashKv(request),
                         (success, nanos) -> metrics.recordHash(true, nanos)));
         return call.response();
     }
@@ -184,11 +186,13 @@ public final class MaintenanceService implements Maintenance {
 
     private void reclaimSpace(UnaryCall call) {
         try {
-            long before = member.state().dbSizeBytes();
+            long before = member.state().maintenance().dbSizeBytes();
             // Pauses for half of the time, because writes need the same disk.
-            member.state().defragment(LockSupport::parkNanos);
+            member.state().maintenance().defragment(LockSupport::parkNanos);
             log.atInfo()
-                    .addKeyValue("current-db-size-bytes-diff", member.state().dbSizeBytes() - before)
+                    .addKeyValue(
+                            "current-db-size-bytes-diff",
+                            member.state().maintenance().dbSizeBytes() - before)
                     .log("finished defragmenting");
             call.ok(DefragmentResponse.getDefaultInstance());
         } catch (RuntimeException e) {

@@ -81,7 +81,7 @@ final class RangePages {
                 .setKey(from)
                 .setLimit(Math.max(1, cost.keyValues()))
                 .setRevision(revision);
-        return switch (state.range(page.build())) {
+        return switch (state.reader().range(page.build())) {
             case Outcome.Success ok -> (RangeResponse) ok.response();
             case Outcome.Failure rejected -> throw new RpcException(rejected.error());
         };

@@ -74,9 +74,9 @@ final class MemberGauges {
         registerGauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Total size of the keys and values put.", m ->
                 (double) m.state().store().operations().putBytes());
         registerGauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m ->
-                (double) m.state().dbSizeBytes());
+                (double) m.state().maintenance().dbSizeBytes());
         registerGauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store that is logically in use.", m ->
-                (double) m.state().dbSizeInUseBytes());
+                (double) m.state().maintenance().dbSizeInUseBytes());
         registry.gauge("etcd_mvcc_db_open_read_transactions", "Always 0: reads do not open backend transactions.");
         registerGauge("etcd_debugging_mvcc_keys_total", "Live keys.", m ->
                 (double) m.state().store().keyCount());

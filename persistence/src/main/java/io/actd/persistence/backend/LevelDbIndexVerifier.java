@@ -34,7 +34,7 @@ final class LevelDbIndexVerifier {
             var path = directory.resolve(String.format(Locale.ROOT, "%06d.sst", Long.parseLong(table.group(1))));
             try (var file = disk.openReadOnly(path)) {
                 if (!isIntact(file))
-                    throw LevelDbLogVerifier.corruption(path + " is damaged: its index has a wrong checksum");
+                    throw LevelDbLogVerifier.corruption(path + " is corrupt: its index has a wrong checksum");
             } catch (NoSuchFileException merged) {
                 // LevelDB has compacted the table in the meantime. It detects a table that is really missing by itself.
             }

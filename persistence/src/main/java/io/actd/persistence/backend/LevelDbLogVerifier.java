@@ -70,8 +70,8 @@ final class LevelDbLogVerifier {
             boolean valid = isValidRecord(at, length);
             if (firstInvalidOffset == null && !valid) firstInvalidOffset = start + at;
             if (firstInvalidOffset != null && valid && startsBatch(at)) {
-                throw corruption(path + " is damaged at byte " + firstInvalidOffset
-                        + ": a batch begins behind it at byte " + (start + at) + ", so no crash has torn it");
+                throw corruption(path + " is corrupt at byte " + firstInvalidOffset
+                        + ": another batch starts after it at byte " + (start + at) + ", so it is not a torn write");
             }
             // After an invalid record, the next one may start at any byte.
             at += valid ? HEADER_BYTES + payloadBytes(at) : 1;

@@ -162,7 +162,7 @@ public final class SplitBackend implements Backend {
     }
 
     private static UncheckedIOException corruption(Path database, String detail) {
-        var reason = database + " is damaged: " + detail;
+        var reason = database + " is corrupt: " + detail;
         return new UncheckedIOException(reason, LevelDbLogVerifier.corruption(reason));
     }
 

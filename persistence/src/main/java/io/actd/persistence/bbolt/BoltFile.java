@@ -209,16 +209,18 @@ public final class BoltFile implements Closeable {
     private Page page(long id, long parent) throws IOException {
         if (id < 2 || id >= meta.pages()) {
             throw new CorruptBoltFileException(
-                    parent, "it names page " + Long.toUnsignedString(id) + " of " + meta.pages());
+                    parent, "it refers to page " + Long.toUnsignedString(id) + " of " + meta.pages());
         }
         var head = bytes(id, meta.pageBytes());
         long overflow = Integer.toUnsignedLong(head.getInt(12));
         if (head.getLong(0) != id) {
-            throw new CorruptBoltFileException(id, "it says that it is page " + Long.toUnsignedString(head.getLong(0)));
+            throw new CorruptBoltFileException(
+                    id, "its header has the page number " + Long.toUnsignedString(head.getLong(0)));
         }
-        if (overflow >= meta.pages() - id) throw new CorruptBoltFileException(id, "it flows over the end of the file");
+        if (overflow >= meta.pages() - id)
+            throw new CorruptBoltFileException(id, "it overflows past the end of the file");
         for (long i = id; i <= id + overflow; i++) {
-            if (visitedPages.get(Math.toIntExact(i))) throw new CorruptBoltFileException(i, "it belongs to two places");
+            if (visitedPages.get(Math.toIntExact(i))) throw new CorruptBoltFileException(i, "it is referenced twice");
             visitedPages.set((int) i);
         }
         long size = (overflow + 1) * meta.pageBytes();

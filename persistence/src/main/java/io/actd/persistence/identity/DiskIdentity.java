@@ -82,7 +82,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
         if (existing != null && existing.used) return existing;
         if (existing == null && environment.disk().exists(file(walDir))) {
             // The WAL does not record its incarnation, so without the file this member might join a different one.
-            throw new LogRollbackException(file(walDir) + " is damaged: its checksum does not match");
+            throw new LogRollbackException(file(walDir) + " is corrupt: its checksum does not match");
         }
         var identity = existing == null ? generate(environment) : existing;
         return identity.withLog(Wal.readMetadata(environment.disk(), walDir).clusterId(), environment, walDir);

@@ -13,6 +13,7 @@ import java.util.TreeMap;
  * @param initialDisks the disk id of each initial member, by member id; empty if they were not reported
  */
 public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisks) {
+    /** The incarnation of a member that has none yet, or does not report it. */
     public static final Incarnation UNKNOWN = new Incarnation(0, 0, Map.of());
 
     /** Copies the map. */

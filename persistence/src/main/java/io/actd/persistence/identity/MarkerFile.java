@@ -70,7 +70,7 @@ public enum MarkerFile {
             if (members == null) throw new IOException("null instead of an object");
             return Optional.of(members);
         } catch (IOException e) {
-            throw new UncheckedIOException(file + " is damaged", e);
+            throw new UncheckedIOException(file + " is corrupt", e);
         }
     }
 

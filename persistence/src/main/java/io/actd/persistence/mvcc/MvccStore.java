@@ -73,6 +73,7 @@ public final class MvccStore {
     private final RangeReader reader;
     private final CompactionQueue compactions;
     private final OpenReads openReads;
+    private final PhysicalCompaction.Context compactionContext;
     private final OperationCounters operations = new OperationCounters();
     // Covers only bucket {@code key}, because the records of other buckets are few and small.
     private final RecordStats recordStats;
@@ -100,6 +101,8 @@ public final class MvccStore {
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
         this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
+        this.compactionContext = new PhysicalCompaction.Context(
+                index, backend, compactions, openReads, recordStats, environment.failpoints());
         this.keyCount = index.liveKeys();
         loaded.drainLeases(leaseListener);
         long scheduled = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
@@ -107,7 +110,7 @@ public final class MvccStore {
         // FM-66; R-9: never below the last accepted compaction.
         this.revision = Math.max(Math.max(1, loaded.lastMain()), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
-        if (scheduled > finished) compactions.add(compaction(scheduled, finished, true));
+        if (scheduled > finished) compactions.add(new PhysicalCompaction(compactionContext, scheduled, finished, true));
     }
 
     /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
@@ -389,21 +392,8 @@ public final class MvccStore {
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
-        compactions.add(compaction(atRevision, previous, compactions.dropLastIfFull()));
+        compactions.add(new PhysicalCompaction(compactionContext, atRevision, previous, compactions.dropLastIfFull()));
         return null;
-    }
-
-    private PhysicalCompaction compaction(long atRevision, long previous, boolean resumed) {
-        return new PhysicalCompaction(
-                atRevision,
-                previous,
-                resumed,
-                index,
-                backend,
-                compactions,
-                openReads,
-                recordStats,
-                environment.failpoints());
     }
 
     /**

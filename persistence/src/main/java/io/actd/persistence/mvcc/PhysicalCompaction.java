@@ -19,16 +19,20 @@ final class PhysicalCompaction implements CompactionRun {
     /** Flushes wait while a step runs, so a step over large values ends early. */
     private static final long MAX_STEP_BYTES = 16 << 20;
 
+    /** The parts of a store that its compactions work on. */
+    record Context(
+            KeyIndex index,
+            BufferedBackend backend,
+            CompactionQueue compactions,
+            OpenReads openReads,
+            RecordStats recordStats,
+            Failpoints failpoints) {}
+
+    private final Context context;
     private final long revision;
     private final long previousCompact;
     private final boolean resumed;
-    private final KeyIndex index;
-    private final BufferedBackend backend;
-    private final CompactionQueue compactions;
-    private final OpenReads openReads;
     private final long acceptedNanos;
-    private final RecordStats recordStats;
-    private final Failpoints failpoints;
     private byte[] position = RevisionKeys.start(0);
     private @Nullable KvHash hash;
     private boolean finished;
@@ -38,26 +42,12 @@ final class PhysicalCompaction implements CompactionRun {
      *
      * @param resumed true if records may already be missing, in which case the hash would be wrong and is discarded
      */
-    PhysicalCompaction(
-            long revision,
-            long previousCompact,
-            boolean resumed,
-            KeyIndex index,
-            BufferedBackend backend,
-            CompactionQueue compactions,
-            OpenReads openReads,
-            RecordStats recordStats,
-            Failpoints failpoints) {
+    PhysicalCompaction(Context context, long revision, long previousCompact, boolean resumed) {
+        this.context = context;
         this.revision = revision;
         this.previousCompact = previousCompact;
         this.resumed = resumed;
-        this.index = index;
-        this.backend = backend;
-        this.compactions = compactions;
-        this.openReads = openReads;
-        this.acceptedNanos = openReads.nanoTime();
-        this.recordStats = recordStats;
-        this.failpoints = failpoints;
+        this.acceptedNanos = context.openReads.nanoTime();
     }
 
     @Override
@@ -69,13 +59,13 @@ final class PhysicalCompaction implements CompactionRun {
     public boolean step(int maxRecords) {
         if (finished) return false;
         // Reads that start from now on cannot be below this revision.
-        if (hash == null && !openReads.tryStartCompaction(revision, acceptedNanos)) return true;
-        if (hash == null) hash = new KvHash(previousCompact, !index.anyLiveAt(revision));
+        if (hash == null && !context.openReads.tryStartCompaction(revision, acceptedNanos)) return true;
+        if (hash == null) hash = new KvHash(previousCompact, !context.index.anyLiveAt(revision));
         var removed = new WriteBatch();
         long removedBytes = 0;
         long readBytes = 0;
         boolean atEnd = true;
-        try (var view = backend.flushedView();
+        try (var view = context.backend.flushedView();
                 var records = view.scan(Bucket.KEY, position, RevisionKeys.start(revision + 1))) {
             for (int seen = 0; records.next(); seen++) {
                 if (seen == maxRecords || readBytes >= MAX_STEP_BYTES) {
@@ -91,9 +81,9 @@ final class PhysicalCompaction implements CompactionRun {
             }
         }
         if (!removed.isEmpty()) {
-            backend.writeThrough(removed);
-            recordStats.remove(removed.mutations().size(), removedBytes);
-            failpoints.hit("compaction-after-batch");
+            context.backend.writeThrough(removed);
+            context.recordStats.remove(removed.mutations().size(), removedBytes);
+            context.failpoints.hit("compaction-after-batch");
         }
         if (atEnd) finish(hash.value());
         return !atEnd;
@@ -102,23 +92,23 @@ final class PhysicalCompaction implements CompactionRun {
     private boolean isRetained(byte[] recordKey, byte[] record, KvHash hash) {
         long main = RevisionKeys.main(recordKey);
         var key = KeyValueDecoder.key(record);
-        var history = index.get(key);
+        var history = context.index.get(key);
         boolean newest = history != null && history.isNewestAt(revision, main, RevisionKeys.sub(recordKey));
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
         hash.add(recordKey, record, newest && !tombstone);
         if (newest && !tombstone) return true;
-        index.compact(key, revision);
+        context.index.compact(key, revision);
         // A watch that starts at the compacted revision must see its deletions.
         return tombstone && main == revision && (history == null || !history.isLiveAt(revision));
     }
 
     private void finish(int hashValue) {
-        failpoints.hit("compaction-before-finish");
+        context.failpoints.hit("compaction-before-finish");
         var marker = new WriteBatch();
         marker.put(Bucket.META, CompactionQueue.FINISHED, RevisionKeys.start(revision));
-        backend.writeThrough(marker);
+        context.backend.writeThrough(marker);
         finished = true;
-        compactions.onFinished(
+        context.compactions.onFinished(
                 this, resumed ? null : new HashResult(null, hashValue, previousCompact, revision, revision));
     }
 }

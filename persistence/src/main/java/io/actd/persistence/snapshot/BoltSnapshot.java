@@ -90,7 +90,7 @@ public final class BoltSnapshot implements AutoCloseable {
 
     /** Starts a snapshot of the records that are flushed so far. */
     public static BoltSnapshot of(StateMachine state) {
-        return of(state.flushedViewWithBounds());
+        return of(state.maintenance().flushedViewWithBounds());
     }
 
     /** Starts a snapshot of a store that is not in use. Reads the store twice. */

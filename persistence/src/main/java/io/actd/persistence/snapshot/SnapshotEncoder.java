@@ -62,7 +62,7 @@ public final class SnapshotEncoder implements AutoCloseable {
 
     /** Like {@link #of(StateMachine, long)}, with the given maximum chunk size. */
     public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
-        return of(state.flushedView(), clusterId, chunkBytes);
+        return of(state.maintenance().flushedView(), clusterId, chunkBytes);
     }
 
     /** Takes ownership of the view. */

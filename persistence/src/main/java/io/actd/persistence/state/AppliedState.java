@@ -43,12 +43,8 @@ final class AppliedState {
         this.tokens = new SimpleTokens(
                 environment.clock(), environment.memory().of(Budget.TOKENS).limitBytes());
         this.executor = new CommandExecutor(
-                store,
-                leases,
-                alarms,
-                cluster,
+                new CommandExecutor.Tables(store, leases, alarms, cluster, auth),
                 clusterExecutor,
-                auth,
                 new AuthExecutor(auth, tokens, consistentIndex, store, headers),
                 headers,
                 options.minLeaseTtlSeconds());
@@ -64,9 +60,9 @@ final class AppliedState {
 
     void markCorrupt() {
         corrupt = true;
-        var consistentIndex = new WriteBatch();
-        consistentIndex.put(Bucket.META, CORRUPT, CORRUPT);
-        backend.writeThrough(consistentIndex);
+        var batch = new WriteBatch();
+        batch.put(Bucket.META, CORRUPT, CORRUPT);
+        backend.writeThrough(batch);
     }
 
     SnapshotMetadata snapshotMetadata() {

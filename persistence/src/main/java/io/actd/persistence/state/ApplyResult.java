@@ -26,4 +26,7 @@ public record ApplyResult(
         List<LeaseChange> leaseChanges,
         @Nullable Membership membership,
         boolean compacted,
-        String op) {}
+        String op) {
+    /** The result of an entry that no request waits for and that has no effect outside the state machine. */
+    static final ApplyResult NONE = new ApplyResult(0, null, null, null, List.of(), null, false, "");
+}

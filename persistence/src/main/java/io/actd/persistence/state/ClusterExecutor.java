@@ -196,8 +196,8 @@ final class ClusterExecutor {
 
     private static MemberJson.Context context(ConfChange change) {
         if (change.getContext().isEmpty()) {
-            return new MemberJson.Context(
-                    Member.newBuilder().setID(change.getNodeId()).build(), false, 0);
+            return MemberJson.Context.of(
+                    Member.newBuilder().setID(change.getNodeId()).build());
         }
         var context = MemberJson.context(change.getContext().toByteArray());
         Invariant.check(

@@ -1,19 +1,16 @@
 package io.actd.persistence.state;
 
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
-import io.actd.persistence.state.DeferredResponse.Read;
-import io.actd.protocol.Outcome;
-import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
 import java.util.TreeSet;
 
 /** Checks alarms and permissions, and dispatches each command to the executor for its kind (spec FM-38). */
 final class CommandExecutor {
+    /** The state that commands read and modify. */
+    record Tables(MvccStore store, LeaseTable leases, AlarmTable alarms, ClusterTable cluster, AuthTable auth) {}
+
     private final MvccStore store;
     private final AlarmTable alarms;
     private final KvExecutor kv;
@@ -26,25 +23,21 @@ final class CommandExecutor {
     private final ResponseHeaders headers;
 
     CommandExecutor(
-            MvccStore store,
-            LeaseTable leases,
-            AlarmTable alarms,
-            ClusterTable members,
+            Tables tables,
             ClusterExecutor cluster,
-            AuthTable authTable,
             AuthExecutor auth,
             ResponseHeaders headers,
             long minLeaseTtlSeconds) {
-        this.store = store;
-        this.alarms = alarms;
+        this.store = tables.store();
+        this.alarms = tables.alarms();
+        this.leaseView = tables.leases();
+        this.authTable = tables.auth();
         this.cluster = cluster;
-        this.leaseView = leases;
-        this.authTable = authTable;
         this.auth = auth;
         this.headers = headers;
-        this.kv = new KvExecutor(store, leases, headers);
-        this.txns = new TxnExecutor(store, leases, kv, headers);
-        this.leases = new LeaseExecutor(store, leases, headers, members, minLeaseTtlSeconds);
+        this.kv = new KvExecutor(store, tables.leases(), headers);
+        this.txns = new TxnExecutor(store, tables.leases(), kv, headers);
+        this.leases = new LeaseExecutor(store, tables.leases(), headers, tables.cluster(), minLeaseTtlSeconds);
     }
 
     TxnExecutor txns() {
@@ -85,31 +78,6 @@ final class CommandExecutor {
     private AuthChecks checks(RequestHeader header) {
         var caller = new AuthInfo(header.getUsername(), header.getAuthRevision());
         return new AuthChecks(authTable.current(), caller, leaseView);
-    }
-
-    Outcome range(RangeRequest request) {
-        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        var result = store.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
-        if (result.error() != null) return Outcome.failure(result.error());
-        return Outcome.success(RangeAssembler.assemble(request, result)
-                .setHeader(headers.at(result.storeRevision()))
-                .build());
-    }
-
-    /**
-     * Like {@link #range}, but reads no key-values yet. Throws {@link RequestException} if the revision is not
-     * available.
-     */
-    DeferredResponse deferredRange(RangeRequest request) {
-        long revision = store.revision();
-        var error = store.checkRevision(request.getRevision());
-        if (error != null) throw new RequestException(error);
-        store.operations().recordRead(1);
-        var reads = new DeferredResponse.Builder();
-        reads.add(Read.of(request, ReadRevision.of(revision)));
-        long header = Math.max(revision, request.getRevision());
-        return reads.build(
-                store, RangeResponse.newBuilder().setHeader(headers.at(header)).build());
     }
 
     private IllegalStateException unknown(InternalRaftRequest command) {

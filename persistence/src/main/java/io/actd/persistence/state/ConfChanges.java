@@ -25,7 +25,7 @@ public final class ConfChanges {
      */
     public static byte[] add(long requestId, Member member, int maxLearners) {
         boolean learner = member.getIsLearner();
-        var context = new MemberJson.Context(member, false, learner ? maxLearners : 0);
+        var context = MemberJson.Context.add(member, learner ? maxLearners : 0);
         var type = learner ? ConfChange.Type.AddLearnerNode : ConfChange.Type.AddNode;
         return encode(requestId, type, member.getID(), MemberJson.context(context));
     }
@@ -36,14 +36,14 @@ public final class ConfChanges {
      * @param replacement a learner with the name and peer URLs of the lost member; its id is the id of its disk
      */
     public static byte[] replace(long requestId, long lost, Member replacement) {
-        var context = new MemberJson.Context(replacement, false, 0, lost, 0);
+        var context = MemberJson.Context.replace(replacement, lost);
         return encode(requestId, ConfChange.Type.AddLearnerNode, replacement.getID(), MemberJson.context(context));
     }
 
     /** Binds an added member to its first disk. The member participates only from then on. */
     public static byte[] bind(long requestId, long memberId, long disk) {
         var member = Member.newBuilder().setID(memberId).build();
-        var context = new MemberJson.Context(member, false, 0, 0, disk);
+        var context = MemberJson.Context.bind(member, disk);
         return encode(requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(context));
     }
 
@@ -51,10 +51,7 @@ public final class ConfChanges {
     public static byte[] promote(long requestId, long memberId) {
         var member = Member.newBuilder().setID(memberId).build();
         return encode(
-                requestId,
-                ConfChange.Type.AddNode,
-                memberId,
-                MemberJson.context(new MemberJson.Context(member, true, 0)));
+                requestId, ConfChange.Type.AddNode, memberId, MemberJson.context(MemberJson.Context.promote(member)));
     }
 
     /** Changes the peer URLs of a member. */
@@ -62,10 +59,7 @@ public final class ConfChanges {
         var member =
                 Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
         return encode(
-                requestId,
-                ConfChange.Type.UpdateNode,
-                memberId,
-                MemberJson.context(new MemberJson.Context(member, false, 0)));
+                requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(MemberJson.Context.of(member)));
     }
 
     /** Removes a member permanently. */

@@ -24,8 +24,24 @@ final class MemberJson {
      * @param disk the first disk of an added member; 0 if unset
      */
     record Context(Member member, boolean promote, int maxLearners, long replaces, long disk) {
-        Context(Member member, boolean promote, int maxLearners) {
-            this(member, promote, maxLearners, 0, 0);
+        static Context of(Member member) {
+            return add(member, 0);
+        }
+
+        static Context add(Member member, int maxLearners) {
+            return new Context(member, false, maxLearners, 0, 0);
+        }
+
+        static Context promote(Member learner) {
+            return new Context(learner, true, 0, 0, 0);
+        }
+
+        static Context replace(Member replacement, long lostId) {
+            return new Context(replacement, false, 0, lostId, 0);
+        }
+
+        static Context bind(Member member, long disk) {
+            return new Context(member, false, 0, 0, disk);
         }
     }
 

@@ -17,7 +17,7 @@ public final class CorruptWalException extends LogRollbackException {
 
     /** Reports an invalid record at a byte offset of a segment. */
     public CorruptWalException(Path path, long offset, String reason) {
-        super("WAL damaged: " + path + " at byte " + offset + ": " + reason);
+        super("WAL corrupt: " + path + " at byte " + offset + ": " + reason);
         this.path = path;
         this.offset = offset;
         this.reason = reason;

@@ -151,7 +151,7 @@ final class WalOpener {
     private void repair(Segment tail, ReadResult.Torn torn, Failpoints failpoints) throws IOException {
         var copy = directory.resolve(tail.name() + ".broken");
         LOG.warn(
-                "the end of {} was torn by a crash: cut at byte {} ({}), kept a copy in {}",
+                "truncating torn WAL segment {} at byte {} ({}); backup is in {}",
                 tail.path(),
                 torn.offset(),
                 torn.reason(),

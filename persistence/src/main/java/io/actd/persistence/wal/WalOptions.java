@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
  * @param background preallocates the next segment and deletes old ones; {@code Runnable::run} does both inline
  */
 public record WalOptions(long segmentBytes, int maxWals, WalMetrics metrics, Executor background) {
+    /** etcd's segment size and retention, without metrics or a background executor. */
     public static final WalOptions DEFAULTS = new WalOptions(64_000_000, 5, WalMetrics.NONE, Runnable::run);
 
     private static final long FIRST_SEGMENT_BYTES = 8_000_000;

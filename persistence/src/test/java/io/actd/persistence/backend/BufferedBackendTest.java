@@ -131,13 +131,13 @@ final class BufferedBackendTest {
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         flush(backend);
         backend.put(Bucket.META, bytes("a"), bytes("2"));
-        var cut = Objects.requireNonNull(backend.beginFlush());
+        var inFlight = Objects.requireNonNull(backend.beginFlush());
         backend.put(Bucket.META, bytes("a"), bytes("3"));
         assertTrue(backend.bufferedBytes() > 0);
         delegate.crash();
         assertArrayEquals(bytes("1"), new BufferedBackend(delegate, new Failpoints()).get(Bucket.META, bytes("a")));
         assertThrows(IllegalStateException.class, backend::beginFlush);
-        cut.run();
+        inFlight.run();
         delegate.crash();
         assertArrayEquals(bytes("2"), new BufferedBackend(delegate, new Failpoints()).get(Bucket.META, bytes("a")));
     }

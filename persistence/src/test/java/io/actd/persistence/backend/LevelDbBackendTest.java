@@ -362,7 +362,7 @@ final class LevelDbBackendTest {
             corrupted[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             Files.write(log, corrupted);
             var failure = assertThrows(UncheckedIOException.class, this::open, "bit " + bit);
-            assertTrue(String.valueOf(failure.getMessage()).contains(log + " is damaged at byte "));
+            assertTrue(String.valueOf(failure.getMessage()).contains(log + " is corrupt at byte "));
         }
         Files.write(log, content);
         var backend = open();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +42,7 @@ class BoltFileTest {
     @Test
     void missingBucket_hasNoRecords() throws IOException {
         try (var file = BoltFile.open(EtcdSnapshots.SMALL.copyTo(directory))) {
-            file.read("nothing", (key, value) -> assertEquals("", new String(key, UTF_8)));
+            file.read("nothing", (key, value) -> fail("unexpected record"));
         }
     }
 
@@ -78,7 +79,7 @@ class BoltFileTest {
         Files.write(path, Arrays.copyOf(whole, 100_000));
         var failure = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
         assertEquals(
-                "damaged at page 24: the file ends here, 522592 of 622592 bytes are missing", failure.getMessage());
+                "corrupt at page 24: the file ends here, 522592 of 622592 bytes are missing", failure.getMessage());
     }
 
     @Test

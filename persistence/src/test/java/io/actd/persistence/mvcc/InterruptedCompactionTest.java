@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.RecoverableStore.Command;
@@ -25,7 +26,10 @@ final class InterruptedCompactionTest {
         for (int batches = 1; ; batches++) {
             var delegate = new MemoryBackend();
             var member = written(delegate);
-            if (!crashAfter(batches, member)) break;
+            if (!crashAfter(batches, member)) {
+                assertTrue(batches > 2, "the compaction was interrupted at least twice");
+                break;
+            }
             member.failpoints.disarm("compaction-after-batch");
             member.crash();
             assertEquals(COMPACT_AT, member.store.compactedRevision());

@@ -3,6 +3,7 @@ package io.actd.persistence.mvcc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -129,11 +130,10 @@ final class MvccStoreTest {
             throw new IllegalStateException(name);
         });
         var run = dueRun();
-        try {
+        var crash = assertThrows(IllegalStateException.class, () -> {
             while (run.step(2)) {}
-        } catch (IllegalStateException e) {
-            assertEquals("compaction-before-finish", e.getMessage());
-        }
+        });
+        assertEquals("compaction-before-finish", crash.getMessage());
         member.failpoints.disarm("compaction-before-finish");
         member.crash();
         assertEquals(7, member.store.revision());

@@ -148,12 +148,12 @@ class AlarmTest {
         assertEquals(1, machine.range(get("a")).getCount());
         assertInstanceOf(
                 Outcome.Success.class,
-                machine.state().readOnlyTxn(txn(op(get("a"))).build()));
+                machine.state().reader().readOnlyTxn(txn(op(get("a"))).build()));
     }
 
     @Test
     void quota_countsPutsAndGrants() { // spec MT-5, MT-6, L-19
-        try (var small = new StateMachineFixture(new StateMachine.Options(7, 9, 500, 2))) {
+        try (var small = new StateMachineFixture(StateMachine.Options.DEFAULTS.withQuotaBytes(500))) {
             var state = small.state();
             assertNull(state.checkQuota(command().setPut(put("k", "v")).build()));
             var big = put("k", "v".repeat(243));

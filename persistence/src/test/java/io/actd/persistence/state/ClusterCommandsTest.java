@@ -175,7 +175,7 @@ class ClusterCommandsTest {
         machine.reopen();
         assertTrue(machine.state().members().downgradeInfo().getEnabled());
         assertEquals("3.5.0", machine.state().members().downgradeInfo().getTargetVersion());
-        try (var store = machine.state().flushedView()) {
+        try (var store = machine.state().maintenance().flushedView()) {
             assertEquals(
                     "3.5.0",
                     RecordCodec.text(EtcdRecords.value(

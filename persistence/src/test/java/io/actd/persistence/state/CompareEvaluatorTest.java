@@ -38,7 +38,8 @@ class CompareEvaluatorTest {
 
     private boolean holds(Compare.Builder compare) {
         var txn = TxnRequest.newBuilder().addCompare(compare);
-        var read = StateMachineFixture.ok(TxnResponse.class, machine.state().readOnlyTxn(txn.build()));
+        var read = StateMachineFixture.ok(
+                TxnResponse.class, machine.state().reader().readOnlyTxn(txn.build()));
         assertEquals(read.getSucceeded(), machine.txn(txn).getSucceeded());
         return read.getSucceeded();
     }

@@ -54,8 +54,8 @@ class ConcurrentStateReadsTest {
         long reads = 0;
         long seen = 0;
         do {
-            var response =
-                    StateMachineFixture.ok(TxnResponse.class, machine.state().readOnlyTxn(read));
+            var response = StateMachineFixture.ok(
+                    TxnResponse.class, machine.state().reader().readOnlyTxn(read));
             var a = response.getResponses(0).getResponseRange().getKvs(0);
             var b = response.getResponses(1).getResponseRange().getKvs(0);
             assertEquals(a.getValue(), b.getValue());

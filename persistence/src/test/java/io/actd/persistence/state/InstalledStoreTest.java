@@ -101,7 +101,7 @@ class InstalledStoreTest {
     }
 
     private StateMachine.LoadedStore received(StateMachine behind, SnapshotEncoder snapshot) {
-        try (var restorer = stores.newRestorer(StateMachineFixture.OPTIONS.clusterId(), snapshot.metadata())) {
+        try (var restorer = stores.newRestorer(StateMachineFixture.CLUSTER_ID, snapshot.metadata())) {
             SnapshotEncoder.Chunk chunk;
             do {
                 chunk = snapshot.next();
@@ -120,20 +120,19 @@ class InstalledStoreTest {
             var leader = new RandomLeader(seed);
             leader.some(40 + seed * 3);
             leader.machine.flush();
-            int mark = leader.log.size();
-            var behind = leader.behind(environment, mark / 3);
-            try (var snapshot =
-                    SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId(), 200)) {
+            int snapshotIndex = leader.log.size();
+            var behind = leader.behind(environment, snapshotIndex / 3);
+            try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.CLUSTER_ID, 200)) {
                 leader.some(30); // the leader continues during the transfer
                 var loaded = received(behind, snapshot);
-                assertEquals(mark, loaded.snapshotMetadata().index());
+                assertEquals(snapshotIndex, loaded.snapshotMetadata().index());
                 assertEquals(snapshot.metadata(), loaded.snapshotMetadata());
                 long puts = behind.store().operations().puts();
                 behind.install(loaded).close();
                 assertEquals(puts, behind.store().operations().puts());
             }
-            assertEquals(mark, behind.appliedIndex());
-            leader.log.subList(mark, leader.log.size()).forEach(behind::apply);
+            assertEquals(snapshotIndex, behind.appliedIndex());
+            leader.log.subList(snapshotIndex, leader.log.size()).forEach(behind::apply);
             assertEqualStates(leader.machine.state(), behind);
         }
     }
@@ -164,7 +163,7 @@ class InstalledStoreTest {
 
     private static HashKVResponse hashKv(StateMachine state, long revision) {
         var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return StateMachineFixture.ok(HashKVResponse.class, state.hashKv(request));
+        return StateMachineFixture.ok(HashKVResponse.class, state.maintenance().hashKv(request));
     }
 
     @Test
@@ -175,7 +174,7 @@ class InstalledStoreTest {
         leader.machine.flush();
         var behind = leader.behind(environment, 20);
         var old = behind.store();
-        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
+        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.CLUSTER_ID)) {
             behind.install(received(behind, snapshot)).close();
         }
         // A reader that holds the old store gets an exception; one that uses the state machine is unaffected.
@@ -189,7 +188,7 @@ class InstalledStoreTest {
         var leader = new RandomLeader(4);
         leader.some(30);
         leader.machine.flush();
-        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
+        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.CLUSTER_ID)) {
             leader.some(10);
             var ahead = leader.behind(environment, leader.log.size());
             var loaded = received(ahead, snapshot);

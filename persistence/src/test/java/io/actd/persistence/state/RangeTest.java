@@ -138,7 +138,9 @@ class RangeTest {
         assertEquals(List.of("b", "c", "d"), keys(everything().setRevision(-5)));
         assertEquals(
                 EtcdError.FUTURE_REVISION,
-                errorOf(machine.state().range(everything().setRevision(8).build())));
+                errorOf(machine.state()
+                        .reader()
+                        .range(everything().setRevision(8).build())));
     }
 
     @Test
@@ -146,7 +148,9 @@ class RangeTest {
         machine.compact(5);
         assertEquals(
                 EtcdError.COMPACTED,
-                errorOf(machine.state().range(everything().setRevision(4).build())));
+                errorOf(machine.state()
+                        .reader()
+                        .range(everything().setRevision(4).build())));
         assertEquals(List.of("a", "b", "c"), keys(everything().setRevision(5)));
         assertEquals(List.of("a", "b", "c", "d"), keys(everything().setRevision(-1)));
     }

@@ -51,8 +51,8 @@ class ResponseReaderTest {
                 var state = machine.state();
                 var request = commands.range(state.store().revision());
                 assertEquals(
-                        state.range(request),
-                        inChunks(() -> state.openRange(request, memory), 1 + commands.below(60)),
+                        state.reader().range(request),
+                        inChunks(() -> state.reader().openRange(request, memory), 1 + commands.below(60)),
                         request::toString);
                 assertEquals(0, memory.usedBytes());
             }
@@ -70,9 +70,10 @@ class ResponseReaderTest {
             var tight = MemoryBudgets.ofHeap(5_000_000).of(MemoryBudgets.Budget.REPLIES);
             assertEquals(
                     Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
-                    inChunks(() -> state.openRange(byValue.build(), tight), 100));
+                    inChunks(() -> state.reader().openRange(byValue.build(), tight), 100));
             var some = byValue.setLimit(10).setKeysOnly(true).build();
-            assertEquals(state.range(some), inChunks(() -> state.openRange(some, tight), 100));
+            assertEquals(
+                    state.reader().range(some), inChunks(() -> state.reader().openRange(some, tight), 100));
             assertEquals(0, tight.usedBytes());
         }
     }
@@ -82,7 +83,7 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var memory = MemoryBudgets.ofHeap(20_000_000).of(MemoryBudgets.Budget.REPLIES);
-            try (var reader = machine.state().openRange(everything().build(), memory)) {
+            try (var reader = machine.state().reader().openRange(everything().build(), memory)) {
                 assertEquals(
                         EtcdError.TOO_MANY_REQUESTS,
                         assertThrows(RequestException.class, reader::prepare).error());
@@ -95,8 +96,9 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             machine.put("k", LARGE);
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k"))).addSuccess(op(get("k")));
-            assertFalse(machine.state().isLong(txn.build()));
+            assertFalse(machine.state().reader().isLong(txn.build()));
             assertTrue(machine.state()
+                    .reader()
                     .isLong(txn.addSuccess(op(get("k")))
                             .addSuccess(op(get("k")))
                             .build()));
@@ -108,11 +110,11 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             var txn = TxnRequest.newBuilder();
             for (int i = 0; i < 128; i++) txn.addSuccess(op(get("k")));
-            assertFalse(machine.state().isLong(txn.build()));
+            assertFalse(machine.state().reader().isLong(txn.build()));
             machine.put("k", LARGE);
             assertEquals(
                     Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
-                    machine.state().readOnlyTxn(txn.build()));
+                    machine.state().reader().readOnlyTxn(txn.build()));
         }
     }
 
@@ -121,8 +123,9 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE);
             machine.delete(deleteAll());
-            assertFalse(machine.state().isLong(everything().build()));
-            assertTrue(machine.state().isLong(everything().setRevision(4).build()));
+            assertFalse(machine.state().reader().isLong(everything().build()));
+            assertTrue(
+                    machine.state().reader().isLong(everything().setRevision(4).build()));
         }
     }
 
@@ -133,10 +136,13 @@ class ResponseReaderTest {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k0")));
             assertFalse(machine.state()
+                    .reader()
                     .isLong(txn.clone()
                             .addSuccess(op(everything().setCountOnly(true)))
                             .build()));
-            assertTrue(machine.state().isLong(txn.addSuccess(op(everything())).build()));
+            assertTrue(machine.state()
+                    .reader()
+                    .isLong(txn.addSuccess(op(everything())).build()));
         }
     }
 

@@ -43,9 +43,10 @@ import java.util.SplittableRandom;
 
 /** A state machine on an in-memory backend, with its log. */
 final class StateMachineFixture implements AutoCloseable {
-    static final StateMachine.Options OPTIONS = new StateMachine.Options(7, 9, 0, 2);
+    static final long CLUSTER_ID = 9;
+    static final StateMachine.Options OPTIONS = StateMachine.Options.DEFAULTS;
     static final ResponseHeaders HEADERS = revision -> ResponseHeader.newBuilder()
-            .setClusterId(9)
+            .setClusterId(CLUSTER_ID)
             .setMemberId(7)
             .setRaftTerm(3)
             .setRevision(revision)
@@ -199,7 +200,7 @@ final class StateMachineFixture implements AutoCloseable {
     }
 
     RangeResponse range(RangeRequest.Builder range) {
-        return ok(RangeResponse.class, state.range(range.build()));
+        return ok(RangeResponse.class, state.reader().range(range.build()));
     }
 
     static <M extends Message> M ok(Class<M> type, ApplyResult applied) {

@@ -36,12 +36,14 @@ class StateMachineTest {
     }
 
     private int hashKv() {
-        return StateMachineFixture.ok(HashKVResponse.class, machine.state().hashKv(HashKVRequest.getDefaultInstance()))
+        return StateMachineFixture.ok(
+                        HashKVResponse.class, machine.state().maintenance().hashKv(HashKVRequest.getDefaultInstance()))
                 .getHash();
     }
 
     private int hash() {
-        return StateMachineFixture.ok(HashResponse.class, machine.state().hash())
+        return StateMachineFixture.ok(
+                        HashResponse.class, machine.state().maintenance().hash())
                 .getHash();
     }
 
@@ -50,11 +52,11 @@ class StateMachineTest {
     void closed_readsAreRejected() {
         machine.apply(command().setPut(put("k", "v")));
         machine.state().close();
-        assertEquals(EtcdError.STOPPED, errorOf(machine.state().range(get("k").build())));
+        assertEquals(EtcdError.STOPPED, errorOf(machine.state().reader().range(get("k").build())));
         assertEquals(
                 EtcdError.STOPPED,
-                errorOf(machine.state().readOnlyTxn(txn(op(get("k"))).build())));
-        assertEquals(EtcdError.STOPPED, errorOf(machine.state().hash()));
+                errorOf(machine.state().reader().readOnlyTxn(txn(op(get("k"))).build())));
+        assertEquals(EtcdError.STOPPED, errorOf(machine.state().maintenance().hash()));
     }
 
     @Test
@@ -129,7 +131,7 @@ class StateMachineTest {
                 assertEquals(model.revision(), applied.events().revision(), at);
             }
             var range = commands.range(model.revision());
-            assertEquals(model.read(range), machine.state().range(range), at + " then " + range);
+            assertEquals(model.read(range), machine.state().reader().range(range), at + " then " + range);
             if (commands.below(50) == 0) machine.flush();
             if (applied.compacted() && commands.below(2) == 0) machine.removeCompacted();
             if (commands.below(300) == 0) machine.reopen();

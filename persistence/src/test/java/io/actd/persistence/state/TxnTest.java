@@ -222,8 +222,8 @@ class TxnTest {
                 assertEquals(compacted, result.equals(Outcome.failure(EtcdError.COMPACTED)), "revision " + revision);
             }
             assertEquals(
-                    machine.state().hashKv(HashKVRequest.getDefaultInstance()),
-                    slow.state().hashKv(HashKVRequest.getDefaultInstance()));
+                    machine.state().maintenance().hashKv(HashKVRequest.getDefaultInstance()),
+                    slow.state().maintenance().hashKv(HashKVRequest.getDefaultInstance()));
         }
     }
 
@@ -302,7 +302,8 @@ class TxnTest {
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2))
                 .addSuccess(op(get("a").setRevision(2)))
                 .addSuccess(op(get("a")));
-        var response = StateMachineFixture.ok(TxnResponse.class, machine.state().readOnlyTxn(read.build()));
+        var response = StateMachineFixture.ok(
+                TxnResponse.class, machine.state().reader().readOnlyTxn(read.build()));
         assertTrue(response.getSucceeded());
         assertEquals(StateMachineFixture.HEADERS.at(3), response.getHeader());
         assertEquals(
@@ -316,11 +317,13 @@ class TxnTest {
         assertEquals(
                 EtcdError.FUTURE_REVISION,
                 errorOf(machine.state()
+                        .reader()
                         .readOnlyTxn(txn(op(get("a").setRevision(4))).build())));
         machine.compact(3);
         assertEquals(
                 EtcdError.COMPACTED,
                 errorOf(machine.state()
+                        .reader()
                         .readOnlyTxn(txn(op(get("a").setRevision(2))).build())));
     }
 

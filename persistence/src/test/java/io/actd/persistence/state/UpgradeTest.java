@@ -37,8 +37,7 @@ class UpgradeTest {
     }
 
     private StateMachineFixture machine(long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
-        var machine =
-                new StateMachineFixture(new StateMachine.Options(7, 9, 0, minLeaseTtlSeconds, maxLearners, version));
+        var machine = new StateMachineFixture(new StateMachine.Options(0, minLeaseTtlSeconds, maxLearners, version));
         machines.add(machine);
         return machine;
     }
@@ -57,7 +56,8 @@ class UpgradeTest {
     private static void alike(
             StateMachineFixture one, StateMachineFixture other, Function<StateMachineFixture, ApplyResult> entry) {
         assertEquals(entry.apply(one).outcome(), entry.apply(other).outcome());
-        assertEquals(one.state().hash(), other.state().hash());
+        assertEquals(
+                one.state().maintenance().hash(), other.state().maintenance().hash());
     }
 
     @Test

@@ -66,9 +66,9 @@ class SimulatedDiskTest {
             assertArrayEquals(filled(4000, 1), Arrays.copyOfRange(content, 6000, 10_000));
             int kept = 0;
             for (int sector = 1024; sector < 5632; sector += 512) {
-                var piece = Arrays.copyOfRange(content, sector, sector + 512);
-                assertArrayEquals(filled(512, piece[0]), piece, "whole sectors only");
-                if (piece[0] == 2) kept++;
+                var bytes = Arrays.copyOfRange(content, sector, sector + 512);
+                assertArrayEquals(filled(512, bytes[0]), bytes, "whole sectors only");
+                if (bytes[0] == 2) kept++;
             }
             outcomes.add(kept);
         }

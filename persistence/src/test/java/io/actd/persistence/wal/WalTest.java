@@ -170,8 +170,8 @@ class WalTest {
         assertEquals(2, fixture.segments().size());
         assertFalse(fixture.segments().stream().anyMatch(n -> n.endsWith(".tmp")), "removed at a clean stop");
         assertEquals(fixture.segment(1, 16), fixture.wals().getLast());
-        int cut = fixture.content(fixture.segment(0, 0)).length;
-        assertTrue(cut >= 8192 && cut < 8192 + 600, "truncated to its last record: " + cut);
+        int firstBytes = fixture.content(fixture.segment(0, 0)).length;
+        assertTrue(firstBytes >= 8192 && firstBytes < 8192 + 600, "truncated to its last record: " + firstBytes);
         assertEquals(8192, fixture.content(fixture.segment(1, 16)).length);
         var recovery = fixture.reopened(SMALL);
         assertEquals(texts(entries(1, 1, 25, 500)), texts(recovery.entries()));

@@ -77,7 +77,7 @@ final class FinalChecks {
             else if (!hostTables.equals(tables))
                 violations.add("TABLES of " + host.name() + " differ: " + hostTables + " from " + tables);
             violations.addAll(orphanedLeaseKeys(host.name(), api.state()));
-            var outcome = api.state().hashKv(HashKVRequest.getDefaultInstance());
+            var outcome = api.state().maintenance().hashKv(HashKVRequest.getDefaultInstance());
             if (!(outcome instanceof Outcome.Success ok)) {
                 violations.add("HASH request failed on " + host.name() + ": " + outcome);
                 continue;
@@ -93,7 +93,7 @@ final class FinalChecks {
     /** Finds keys that outlived their lease (spec L-4). */
     private static List<String> orphanedLeaseKeys(String name, StateMachine state) {
         var allKeys = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
-        if (!(state.range(allKeys.build()) instanceof Outcome.Success ok)) return List.of();
+        if (!(state.reader().range(allKeys.build()) instanceof Outcome.Success ok)) return List.of();
         return ((RangeResponse) ok.response())
                 .getKvsList().stream()
                         .filter(keyValue -> keyValue.getLease() != 0)

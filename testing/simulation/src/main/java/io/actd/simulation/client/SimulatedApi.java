@@ -30,14 +30,15 @@ final class SimulatedApi {
     static void serve(MemberApi member, Message request, ResponseCallback callback) {
         switch (request) {
             case RangeRequest range -> {
-                if (range.getSerializable()) callback.complete(member.state().range(range));
-                else read(member, () -> member.state().range(range), callback);
+                if (range.getSerializable())
+                    callback.complete(member.state().reader().range(range));
+                else read(member, () -> member.state().reader().range(range), callback);
             }
             case TxnRequest txn
             when RequestChecks.isReadOnly(txn) -> {
                 if (RequestChecks.isSerializable(txn))
-                    callback.complete(member.state().readOnlyTxn(txn));
-                else read(member, () -> member.state().readOnlyTxn(txn), callback);
+                    callback.complete(member.state().reader().readOnlyTxn(txn));
+                else read(member, () -> member.state().reader().readOnlyTxn(txn), callback);
             }
             case TxnRequest txn -> write(member, command(member).setTxn(txn), callback);
             case PutRequest put -> write(member, command(member).setPut(put), callback);
@@ -71,7 +72,7 @@ final class SimulatedApi {
                     () -> {
                         var authInfo = new AuthInfo(user, state.auth().revision());
                         var error = state.checks(authInfo).checkRead(request.getRange());
-                        return error == null ? state.range(request.getRange()) : Outcome.failure(error);
+                        return error == null ? state.reader().range(request.getRange()) : Outcome.failure(error);
                     },
                     callback);
         } else {

@@ -1,0 +1,137 @@
+package io.actd.persistence.state;
+
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Serves Range and read-only Txn requests from the applied state.
+ *
+ * <p>Each request sees one revision. It is not authorized or linearized here: the caller checks permissions and waits
+ * for a read index first. Thread-safe, and still valid after a snapshot is installed.
+ */
+public final class StateReader {
+    private final CurrentState current;
+    private final ResponseHeaders headers;
+
+    StateReader(CurrentState current, ResponseHeaders headers) {
+        this.current = current;
+        this.headers = headers;
+    }
+
+    /** Serves a Range from the current state (spec store.md). */
+    public Outcome range(RangeRequest request) {
+        return current.serve(state -> range(state.store, request));
+    }
+
+    /**
+     * Returns whether a Range reads so much that other requests should not queue behind it. The check itself is cheap.
+     */
+    public boolean isLong(RangeRequest request) {
+        return !request.getRangeEnd().isEmpty() && isLong(Stream.of(request));
+    }
+
+    /** Like {@link #isLong(RangeRequest)}, for the compares and both branches of a read-only Txn together. */
+    public boolean isLong(TxnRequest request) {
+        var compares = request.getCompareList().stream().map(compare -> RangeRequest.newBuilder()
+                .setKey(compare.getKey())
+                .setRangeEnd(compare.getRangeEnd())
+                .build());
+        var ranges = Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+                .map(RequestOp::getRequestRange);
+        return isLong(Stream.concat(compares, ranges));
+    }
+
+    private boolean isLong(Stream<RangeRequest> ranges) {
+        var store = current.get().store;
+        var present = ReadRevision.of(store.revision());
+        return !DeferredResponse.isSmall(
+                store, ranges.map(range -> Read.of(range, present)).toList());
+    }
+
+    /**
+     * Opens a reader for the response to a Range. The reader must be closed.
+     *
+     * @param memory the share from which the reader acquires its memory
+     * @throws RequestException if the revision is not available, or the share is exhausted
+     */
+    public ResponseReader openRange(RangeRequest request, MemoryBudgets.Share memory) {
+        return retryIfCompacted(state -> deferredRange(state.store, request).open(memory));
+    }
+
+    /** Like {@link #openRange}, for a read-only Txn. Evaluates its compares, which is blocking I/O. */
+    public ResponseReader openTxn(TxnRequest request, MemoryBudgets.Share memory) {
+        return retryIfCompacted(state -> state.executor.txns().read(request).open(memory));
+    }
+
+    /**
+     * Serves a read-only Txn at one revision (spec TX-17). Fails with {@link EtcdError#TOO_MANY_REQUESTS} if it is
+     * {@link #isLong(TxnRequest) long}, which a write can cause after the caller has checked.
+     */
+    public Outcome readOnlyTxn(TxnRequest request) {
+        try {
+            return retryIfCompacted(state -> {
+                var response = state.executor.txns().read(request);
+                return response.isSmall()
+                        ? Outcome.success(response.readAll())
+                        : Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
+            });
+        } catch (RequestException e) {
+            return Outcome.failure(e.error());
+        } catch (BackendClosedException e) {
+            return Outcome.failure(EtcdError.STOPPED);
+        }
+    }
+
+    /**
+     * Retries a read that a compaction has invalidated. The next attempt reads at a newer revision, or reports the
+     * compaction.
+     */
+    private <T> T retryIfCompacted(Function<AppliedState, T> read) {
+        while (true) {
+            try {
+                return current.read(read);
+            } catch (ReadCompactedException e) {
+                // try again
+            }
+        }
+    }
+
+    private Outcome range(MvccStore store, RangeRequest request) {
+        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        var result = store.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
+        if (result.error() != null) return Outcome.failure(result.error());
+        return Outcome.success(RangeAssembler.assemble(request, result)
+                .setHeader(headers.at(result.storeRevision()))
+                .build());
+    }
+
+    /**
+     * Like {@link #range(RangeRequest)}, but reads no key-values yet. Throws {@link RequestException} if the revision is not
+     * available.
+     */
+    private DeferredResponse deferredRange(MvccStore store, RangeRequest request) {
+        long revision = store.revision();
+        var error = store.checkRevision(request.getRevision());
+        if (error != null) throw new RequestException(error);
+        store.operations().recordRead(1);
+        var reads = new DeferredResponse.Builder();
+        reads.add(Read.of(request, ReadRevision.of(revision)));
+        long header = Math.max(revision, request.getRevision());
+        return reads.build(
+                store, RangeResponse.newBuilder().setHeader(headers.at(header)).build());
+    }
+}
