@@ -31,7 +31,7 @@ func RunEtcd(t testing.TB, _ *embed.Config) *kubernetes.Client {
 	if served++; served == restartBefore {
 		order("restart")
 	} else if watches || unwritten {
-		order("renew")
+		order("reset")
 	}
 	spec := &clientv3.ConfigSpec{
 		Endpoints:   strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ","),

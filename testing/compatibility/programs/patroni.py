@@ -14,7 +14,7 @@ from pathlib import Path
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 versions = sorted(Path("/usr/lib/postgresql").glob("*/bin/postgres"), key=lambda file: int(file.parts[-3]))
 if not versions:
-    sys.exit(print("left out: needs PostgreSQL (apt-get install postgresql)"))
+    sys.exit(print("skipped: needs PostgreSQL (apt-get install postgresql)"))
 postgres = versions[-1].parent
 # PostgreSQL refuses to run as root.
 user = {} if os.getuid() else {"user": "postgres", "group": "postgres", "extra_groups": []}

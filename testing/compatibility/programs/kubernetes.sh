@@ -2,7 +2,7 @@
 # The tests of Kubernetes' storage layer. Only the package that gives them a server is replaced.
 # needs: k8s.io/apiserver@v0.37.4
 set -eu
-command -v go >/dev/null || { echo "left out: needs go"; exit 0; }
+command -v go >/dev/null || { echo "skipped: needs go"; exit 0; }
 module=$(sed -n 's/^# needs: //p' "$0")
 if [ ! -d "$module" ]; then
     mkdir -p "${module%/*}"
