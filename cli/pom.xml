@@ -13,14 +13,9 @@
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId></dependency>
-    <!-- Reads certificates and keys. -->
-    <dependency>
-      <groupId>io.actd</groupId><artifactId>actd-client</artifactId>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- In a tool, log messages of the storage are not wanted. -->
+    <!-- Discards the storage layer's log messages. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
@@ -50,6 +45,20 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- The launchers rebuild when this differs from the checksum of the current sources. -->
+            <id>source-checksum</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>home=..; . ../node/src/main/scripts/build.sh; source_checksum</argument>
+              </arguments>
+              <outputFile>${dist}/source-checksum</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <id>train</id>
             <phase>package</phase>

@@ -1,7 +1,7 @@
 package io.actd.cli.rpc;
 
 import io.actd.cli.common.CommandException;
-import io.actd.client.Pem;
+import io.actd.protocol.Pem;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;

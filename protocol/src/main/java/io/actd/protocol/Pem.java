@@ -1,4 +1,4 @@
-package io.actd.client;
+package io.actd.protocol;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
