@@ -96,6 +96,20 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The launchers rebuild when this differs from the checksum of the current sources. -->
+            <id>source-checksum</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>home=..; . ../node/src/main/scripts/build.sh; source_checksum</argument>
+              </arguments>
+              <outputFile>${dist}/source-checksum</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>train</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>

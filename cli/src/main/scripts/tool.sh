@@ -1,33 +1,23 @@
 # Starts a command line tool; sourced by bin/actdctl and bin/actdutl, which set home.
-#
-# Environment: ACTD_JAVA_HOME  the JDK to run on (else JAVA_HOME, /usr/lib/jvm, PATH; 21 or newer)
-#              ACTD_JAVA_OPTS  further options of the JVM
+# It reads the same environment variables as bin/actd, except ACTD_CLASSPATH.
 
 # run NAME MAIN-CLASS ARGUMENTS...
 run() {
     tool=$1 main=$2
     shift 2
-    dist=$home/lib/tools scripts=$home/lib/scripts # of a release
+    dist=$home/lib/tools scripts=$home/lib/scripts # in a release
     [ -d "$dist" ] || dist=$home/cli/target/tools scripts=$home/node/src/main/scripts
-    if [ ! -d "$dist/lib" ]; then
-        command -v mvn >/dev/null || { echo "$tool: not built yet, and no mvn on PATH to build it" >&2; exit 1; }
-        echo "$tool: building, on first use only" >&2
-        log=$(mktemp)
-        if ! (cd "$home" && mvn -B -q -Dfast -DskipTests -pl cli -am package) >"$log" 2>&1; then
-            cat "$log" >&2
-            rm -f "$log"
-            exit 1
-        fi
-        rm -f "$log"
-    fi
-
     . "$scripts/find-jdk.sh"
-    [ -n "$jdk" ] || { echo "$tool: needs Java 21 or newer, e.g. apt-get install openjdk-21-jre-headless" >&2; exit 1; }
+    [ -n "$jdk" ] || { echo "$tool: Java 21 or newer is required; install it or set ACTD_JAVA_HOME" >&2; exit 1; }
+    if [ -r "$scripts/build.sh" ]; then
+        . "$scripts/build.sh"
+        ensure_built "$tool" "$dist" || exit
+    fi
 
     # The cache is valid only with the jars of the training run, in the same order.
     jars=$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
     cache=
-    if fits "$dist"; then
+    if aot_cache_is_valid "$dist"; then
         if [ -r "$dist/$tool.aot" ]; then cache=-XX:AOTCache=$dist/$tool.aot
         elif [ -r "$dist/$tool.jsa" ]; then cache=-XX:SharedArchiveFile=$dist/$tool.jsa; fi
     fi
@@ -37,11 +27,11 @@ run() {
     [ ! -t 2 ] || terminal=-Dactd.terminal=true
     [ ! -t 1 ] || terminal="$terminal -Dactd.screen=true"
 
-    # Short commands end before the optimising compiler would help.
-    short=-XX:TieredStopAtLevel=1
-    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "*) short= ;; esac
+    # Short commands exit before C2 would pay off.
+    jit=-XX:TieredStopAtLevel=1
+    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "*) jit= ;; esac
 
     # shellcheck disable=SC2086
-    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC $short \
+    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC $jit \
         $terminal ${cache:+"$cache"} ${ACTD_JAVA_OPTS-} -cp "${jars#:}" "$main" "$@"
 }

@@ -1,11 +1,10 @@
 #!/bin/sh
-# Makes the class caches that let the tools start faster: train.sh DIST [HOME]. Each tool runs once, and the JVM
-# saves the classes it has loaded. If this fails, the tools only start more slowly.
+# Creates the AOT caches of actdctl and actdutl by running each once: train.sh DIST [HOME]. A failure only costs speed.
 dist=$1
 home=${2-$(CDPATH= cd -- "$(dirname -- "$0")/../../../.." && pwd -P)}
-scripts=$home/lib/scripts # of a release
+scripts=$home/lib/scripts # in a release
 [ -d "$scripts" ] || scripts=$home/node/src/main/scripts
-rm -f "$dist"/*.aot "$dist"/*.jsa "$dist/made-from"
+rm -f "$dist"/*.aot "$dist"/*.jsa "$dist/aot-inputs"
 
 . "$scripts/find-jdk.sh"
 [ -n "$jdk" ] || exit 0
@@ -35,4 +34,4 @@ if "$home/bin/actdctl" --dial-timeout 2m put greeting hello >/dev/null 2>&1; the
     "$home/bin/actdctl" snapshot save "$work/example.db" >/dev/null 2>&1
     train actdutl snapshot restore "$work/example.db" --data-dir "$work/restored"
 fi
-made_from "$dist" >"$dist/made-from"
+aot_inputs "$dist" >"$dist/aot-inputs"

@@ -59,7 +59,7 @@ class ActdClusterIT {
         List<String> all = endpoints();
         Await.until(
                 "all serve", TIMEOUT, () -> etcdctl(all, "endpoint", "health").exitCode() == 0);
-        for (String name : NAMES) assertTrue(status(name).startsWith(name + " runs as "));
+        for (String name : NAMES) assertTrue(status(name).startsWith(name + " is running as "));
         int index = leader(all);
         String leader = NAMES.get(index);
         List<String> others = new ArrayList<>(all);
@@ -87,7 +87,7 @@ class ActdClusterIT {
         Await.until("it reads what it missed", TIMEOUT, () -> etcdctl(List.of(all.get(index)), "get", "key19")
                 .out()
                 .equals("key19\nv\n"));
-        assertTrue(command("start", leader).all().contains(leader + " runs already"));
+        assertTrue(command("start", leader).all().contains(leader + " is already running"));
         watched.await("\"key19\"", TIMEOUT);
         List<Long> revisions = watched.all().stream()
                 .filter(line -> line.startsWith("\"ModRevision\" : "))
@@ -105,7 +105,7 @@ class ActdClusterIT {
         for (String name : NAMES) assertEquals(name + " is down", status(name));
         LogLines clusterLog = LogLines.of(dir.resolve("cluster.log"));
         assertTrue(clusterLog
-                .find(line -> line.startsWith(leader + " | ") && line.contains("ended with status 137"))
+                .find(line -> line.startsWith(leader + " | ") && line.contains("exited with status 137"))
                 .isPresent());
     }
 

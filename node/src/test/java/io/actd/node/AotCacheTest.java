@@ -23,7 +23,7 @@ class AotCacheTest {
         jar = Files.createDirectory(dist.resolve("lib")).resolve("a.jar");
         write("old");
         assertEquals("no", fits());
-        shell("made_from \"$0\" >\"$0/made-from\"");
+        shell("aot_inputs \"$0\" >\"$0/aot-inputs\"");
         assertEquals("yes", fits());
     }
 
@@ -51,7 +51,7 @@ class AotCacheTest {
     }
 
     private String fits() throws Exception {
-        return shell("if fits \"$0\"; then echo yes; else echo no; fi");
+        return shell("if aot_cache_is_valid \"$0\"; then echo yes; else echo no; fi");
     }
 
     private String shell(String command) throws Exception {

@@ -1,0 +1,68 @@
+# Builds actd, actdctl and actdutl in a checkout. Sourced by the launchers, which set home and have sourced find-jdk.sh.
+
+# Prints a checksum of everything that the programs are built from. It depends on contents only, so a copy of a checkout is up to date.
+source_checksum() (
+    cd "$home" || exit
+    for module in protocol raft persistence actors grpc-api node cli; do
+        find "$module/pom.xml" "$module/src/main" -type f ! -path '*/src/main/scripts/*'
+    done | LC_ALL=C sort | tr '\n' '\0' | xargs -0 cksum pom.xml | cksum
+)
+
+# Whether the jars in directory $1 were built from the current sources. Maven writes source-checksum after it has packaged them.
+is_up_to_date() {
+    [ -r "$1/source-checksum" ] && read -r built <"$1/source-checksum" && [ "$built" = "$(source_checksum)" ]
+}
+
+# Reads Maven's output, and prints a line for each module and for every 100 downloads.
+print_progress() {
+    start=$(date +%s) downloads=0
+    while IFS= read -r line; do
+        case $line in
+        '[INFO] Building actd '*/*]) module=${line#*actd } && step="[${line##*[} ${module%% *}" ;;
+        '[INFO] Downloaded from '*) [ $(((downloads += 1) % 100)) -eq 0 ] && step="$downloads files downloaded" || continue ;;
+        *) continue ;;
+        esac
+        case $step in *'] '[0-9]*) continue ;; esac # the parent POM
+        printf '%5d s  %s\n' $(($(date +%s) - start)) "$step"
+    done
+}
+
+# ensure_built PROGRAM DIST: builds all programs unless DIST is up to date. Returns 1 if PROGRAM cannot run.
+ensure_built() (
+    program=$1 dist=$2 log=$home/target/build.log
+    [ -n "${ACTD_NO_REBUILD-}" ] && [ -d "$dist/lib" ] && exit
+    is_up_to_date "$dist" && exit
+    exec >&2 </dev/null
+
+    obstacle=
+    command -v mvn >/dev/null || obstacle='mvn is not on the PATH'
+    [ -x "$jdk/bin/javac" ] || obstacle="$jdk is not a full JDK"
+    [ -w "$home" ] || obstacle="$home is not writable"
+    if [ -n "$obstacle" ]; then
+        [ -d "$dist/lib" ] || { echo "$program: cannot build: $obstacle"; exit 1; }
+        echo "$program: warning: the sources have changed since the last build, but $obstacle"
+        exit
+    fi
+
+    mkdir -p "$home/target"
+    exec 9>"$home/target/build.lock"
+    if ! flock -n 9; then
+        echo "$program: waiting for another process to finish the build"
+        flock 9 || exit
+    fi
+    is_up_to_date "$dist" && exit
+
+    [ ! -d "$dist/lib" ] || echo "$program: the sources have changed since the last build"
+    echo "$program: building actd, actdctl and actdutl; Maven's output is in $log"
+    cd "$home" || exit
+    # A running member keeps the deleted jars open. Overwriting them would break it.
+    rm -rf node/target/actd cli/target/tools
+    # On this JDK Maven compiles in its own JVM, which exits before C2 would pay off.
+    export JAVA_HOME="$jdk" MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS-}"
+    mvn -B -T 2 -Dfast -Dmaven.test.skip -pl node,cli -am package 2>&1 9>&- | tee "$log" | print_progress
+    if ! grep -q 'BUILD SUCCESS' "$log"; then
+        grep -m 20 '^\[ERROR\]' "$log" || tail -n 20 "$log"
+        echo "$program: the build failed; see $log"
+        exit 1
+    fi
+)
