@@ -1,12 +1,12 @@
 #!/bin/sh
-# Packs the release: archive.sh VERSION, run by mvn -Prelease package. Makes deploy/target/actd-VERSION.tar.gz and SHA256SUMS.
+# Packs the release; mvn -Prelease package runs it as archive.sh VERSION. Creates deploy/target/actd-VERSION.tar.gz and SHA256SUMS.
 set -eu
 version=$1
 cd "$(dirname -- "$0")/.."
 out=deploy/target name=actd-$version
 top=$out/$name
 rm -rf "$top"
-mkdir -p "$top/bin" "$top/lib/actd" "$top/lib/tools/lib" "$top/lib/scripts" "$top/lib/systemd" \
+mkdir -p "$top/bin" "$top/lib/actd" "$top/lib/tools/lib" "$top/lib/scripts" \
     "$top/share/man/man1" "$top/share/completion"
 
 cp bin/actd bin/actdctl bin/actdutl deploy/actd-warm "$top/bin/"
@@ -18,8 +18,8 @@ done
 cp node/src/main/scripts/find-jdk.sh cli/src/main/scripts/tool.sh "$top/lib/scripts/"
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp cli/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
-cp deploy/systemd/* "$top/lib/systemd/"
-cp -r LICENSE CHANGELOG.md docs "$out/bom.json" "$top/"
+sh deploy/copy-documentation.sh "$top"
+cp "$out/bom.json" "$top/"
 
 for tool in actdctl actdutl; do
     "$top/bin/$tool" man >"$top/share/man/man1/$tool.1"

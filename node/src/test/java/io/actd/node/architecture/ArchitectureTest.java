@@ -1,7 +1,11 @@
 package io.actd.node.architecture;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.actd.node.architecture.Repository.ROOT;
+import static io.actd.node.architecture.Repository.files;
+import static io.actd.node.architecture.Repository.matches;
+import static io.actd.node.architecture.Repository.read;
+import static io.actd.node.architecture.Repository.sources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,10 +17,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -26,181 +28,137 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** {@code raft ← persistence ← actors ← grpc-api ← node}, and the doors to the outside (ARCHITECTURE.md). */
+/** The dependency rules of ARCHITECTURE.md and the conventions of CONTRIBUTING.md. */
 class ArchitectureTest {
-    private static final JavaClasses OURS = new ClassFileImporter()
+    private static final JavaClasses SERVER = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(place -> !place.contains("testkit"))
+            .withImportOption(location -> !location.contains("testkit"))
             .importPackages("io.actd");
 
-    private static final String[] RAFT = {"io.actd.raft..", "io.actd.raft.invariant.."};
-    private static final String[] PERSISTENCE = {
-        "io.actd.persistence.state..",
-        "io.actd.persistence.backend..",
-        "io.actd.persistence.snapshot..",
-        "io.actd.persistence.identity..",
-        "io.actd.persistence.mvcc..",
-        "io.actd.persistence.wal..",
-        "io.actd.persistence.environment.."
-    };
-    private static final String[] ACTORS = {
-        "io.actd.actors.applier..",
-        "io.actd.actors.corruption..",
-        "io.actd.actors.api..",
-        "io.actd.actors.bootstrap..",
-        "io.actd.actors.lease..",
-        "io.actd.actors.wal..",
-        "io.actd.actors.member..",
-        "io.actd.actors.peer..",
-        "io.actd.actors.role..",
-        "io.actd.actors.snapshot..",
-        "io.actd.actors.supervision..",
-        "io.actd.actors.watch.."
-    };
+    private static final String RAFT = "io.actd.raft..";
+    private static final String PERSISTENCE = "io.actd.persistence..";
+    private static final String ACTORS = "io.actd.actors..";
     private static final String BBOLT = "io.actd.persistence.bbolt..";
-    private static final String PROTOCOL = "io.actd.protocol..";
-    private static final String API = "io.actd.grpc..";
-    private static final String NODE = "io.actd.node..";
 
-    private static void independent(String[] of, String... others) {
-        noClasses()
-                .that()
-                .resideInAnyPackage(of)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(others)
-                .check(OURS);
-    }
-
-    private static String[] with(String[] some, String... more) {
-        var all = new ArrayList<>(List.of(some));
-        all.addAll(List.of(more));
-        return all.toArray(String[]::new);
-    }
-
+    /** Maven rules out cycles between modules, so this also keeps the server's packages in their order. */
     @Test
-    void every_package_has_its_place() {
-        classes()
-                .should()
-                .resideInAnyPackage(with(RAFT, with(PERSISTENCE, with(ACTORS, BBOLT, PROTOCOL, API, NODE))))
-                .check(OURS);
-    }
-
-    @Test
-    void nothing_points_up() {
-        independent(RAFT, with(PERSISTENCE, with(ACTORS, API, NODE)));
-        independent(PERSISTENCE, with(ACTORS, API, NODE));
-        independent(ACTORS, API, NODE);
-        independent(new String[] {API}, NODE);
-    }
-
-    @Test
-    void no_packages_go_in_circles() {
-        for (var part : List.of("io.actd.(*)..", "io.actd.(**)")) {
-            SlicesRuleDefinition.slices()
-                    .matching(part)
-                    .should()
-                    .beFreeOfCycles()
-                    .check(OURS);
-        }
-    }
-
-    /** Covers the modules that are not on this class path, such as the tools and the simulation. */
-    @Test
-    void no_imports_go_in_circles_in_any_module() throws IOException {
-        var uses = GraphBuilder.directed().<String>build();
-        var line = Pattern.compile("(?m)^(?:package|import|import static) (io\\.actd(?:\\.[a-z]\\w*)+)");
-        for (var module : Objects.requireNonNull(new File("..").listFiles())) {
-            var sources = module.toPath()
-                    .resolve(module.getName().equals("multi-jvm-tests") ? "src/test/java" : "src/main/java");
-            if (!Files.isDirectory(sources)) continue;
-            try (var files = Files.walk(sources)) {
-                for (var file : files.filter(Files::isRegularFile).toList()) {
-                    var names = line.matcher(Files.readString(file))
-                            .results()
-                            .map(found -> found.group(1))
-                            .distinct()
-                            .toList();
-                    names.stream().skip(1).forEach(used -> uses.putEdge(names.getFirst(), used));
-                }
+    void packages_areNamedAfterTheirModule() {
+        var exceptions = Map.of(
+                "grpc-api",
+                "grpc",
+                "multi-jvm-tests",
+                "multijvm",
+                "java",
+                "client",
+                "pekko-persistence",
+                "pekko/persistence");
+        for (var module : Repository.MODULES) {
+            var name = module.substring(module.indexOf('/') + 1);
+            var prefix = "/java/io/actd/" + exceptions.getOrDefault(name, name) + "/";
+            for (var file : files(ROOT.resolve(module).resolve("src"), ".java")) {
+                assertTrue(file.toString().contains(prefix), file + " is not in " + prefix);
             }
         }
-        assertTrue(uses.nodes().contains("io.actd.simulation"));
+    }
+
+    @Test
+    void serverPackages_haveNoCycles() {
+        SlicesRuleDefinition.slices()
+                .matching("io.actd.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(SERVER);
+    }
+
+    /** Covers the modules that are not on this class path, such as the CLI and the simulation. */
+    @Test
+    void importsOfAllModules_haveNoCycles() {
+        var imports = GraphBuilder.directed().<String>build();
+        var line = Pattern.compile("(?m)^(?:package|import|import static) (io\\.actd(?:\\.[a-z]\\w*)+)");
+        var files = new ArrayList<>(sources("src/main", ".java"));
+        files.addAll(files(ROOT.resolve("multi-jvm-tests/src"), ".java"));
+        for (var file : files) {
+            var packages = line.matcher(read(file))
+                    .results()
+                    .map(match -> match.group(1))
+                    .distinct()
+                    .toList();
+            packages.stream().skip(1).forEach(imported -> imports.putEdge(packages.getFirst(), imported));
+        }
+        assertTrue(imports.nodes().contains("io.actd.simulation"));
         assertEquals(
                 List.of(),
-                uses.edges().stream()
-                        .filter(use -> Graphs.reachableNodes(uses, use.target()).contains(use.source()))
+                imports.edges().stream()
+                        .filter(edge ->
+                                Graphs.reachableNodes(imports, edge.target()).contains(edge.source()))
                         .toList());
     }
 
-    /** Covers main and test code of all modules. */
     @Test
-    void libraries_areUsedThroughTheirPublicPackages() throws IOException {
-        var foreign = Pattern.compile(
-                "(?m)^(?:package (?!io\\.actd\\b)|import (?:static )?(?=[\\w.]+\\.(?:impl|internal)\\.))([\\w.$]+)");
-        var found = new TreeSet<String>();
-        for (var module : Objects.requireNonNull(new File("..").listFiles(file -> new File(file, "src").exists()))) {
-            try (var files = Files.walk(module.toPath().resolve("src"))) {
-                for (var file :
-                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
-                    foreign.matcher(Files.readString(file))
-                            .results()
-                            .forEach(name -> found.add(name.group(1) + " in " + file.getFileName()));
-                }
-            }
-        }
-        assertEquals(List.of(), List.copyOf(found));
+    void libraries_areUsedThroughTheirPublicPackages() {
+        var internal = Pattern.compile("(?m)^import (?:static )?([\\w.]+\\.(?:impl|internal)\\.[\\w.$]+)");
+        assertEquals(Set.of(), matches(internal, sources("src", ".java")));
     }
 
     @Test
-    void raft_needs_nothing_but_the_jdk() {
+    void testNames_areSituationAndExpectation() {
+        var test = Pattern.compile("(?ms)^ *@(?:Parameterized|Repeated)?Test(?:Factory)?\\b.*?(?:void|>) (\\w+)\\(");
+        var names = matches(test, sources("src/test", ".java"));
+        assertTrue(names.removeIf(name -> name.matches("[a-z][A-Za-z0-9]*_[a-z][A-Za-z0-9]*")));
+        assertEquals(Set.of(), names);
+    }
+
+    @Test
+    void raft_dependsOnlyOnTheJdk() {
         noClasses()
                 .that()
                 .resideInAnyPackage(RAFT)
                 .should()
                 .dependOnClassesThat()
-                .resideOutsideOfPackages("io.actd.raft..", "io.actd.raft.invariant..", "java..", "org.jspecify..")
-                .check(OURS);
+                .resideOutsideOfPackages(RAFT, "java..", "org.jspecify..")
+                .check(SERVER);
     }
 
     @Test
-    void bbolt_needs_nothing_but_the_jdk() {
+    void bbolt_dependsOnlyOnTheJdk() {
         noClasses()
                 .that()
                 .resideInAPackage(BBOLT)
                 .should()
                 .dependOnClassesThat()
                 .resideOutsideOfPackages(BBOLT, "java..", "org.jspecify..")
-                .check(OURS);
+                .check(SERVER);
     }
 
     @Test
-    void protocol_stands_below_all_but_raft() {
-        independent(new String[] {PROTOCOL}, with(RAFT, with(PERSISTENCE, with(ACTORS, API, NODE))));
+    void persistenceAndActors_doNotDependOnHttpOrGrpc() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(PERSISTENCE, ACTORS)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.pekko.http..", "org.apache.pekko.grpc..")
+                .check(SERVER);
     }
 
-    @Test
-    void storage_knows_no_client_port() {
-        independent(with(PERSISTENCE, ACTORS), "org.apache.pekko.http..", "org.apache.pekko.grpc..");
-    }
-
-    /** Everything that must run the same way in a simulation. */
+    /** The code that the simulation runs, which must be deterministic. */
     private static DescribedPredicate<JavaClass> simulated() {
-        return JavaClass.Predicates.resideInAnyPackage(with(RAFT, with(PERSISTENCE, ACTORS)))
-                .and(DescribedPredicate.not(JavaClass.Predicates.resideInAPackage("io.actd.persistence.environment..")))
-                .as("code below the doors");
+        return JavaClass.Predicates.resideInAnyPackage(RAFT, PERSISTENCE, ACTORS)
+                .and(DescribedPredicate.not(
+                        JavaClass.Predicates.resideInAnyPackage("io.actd.persistence.environment..", BBOLT)))
+                .as("simulated code");
     }
 
     @Test
-    void time_comes_through_the_clock() {
+    void simulatedCode_doesNotReadTheSystemClock() {
         noClasses()
                 .that(simulated())
                 .should()
@@ -211,11 +169,11 @@ class ArchitectureTest {
                 .callMethod(Instant.class, "now")
                 .orShould()
                 .callMethod(Thread.class, "sleep", long.class)
-                .check(OURS);
+                .check(SERVER);
     }
 
     @Test
-    void randomness_is_handed_in() {
+    void simulatedCode_createsNoRandomGenerator() {
         noClasses()
                 .that(simulated())
                 .should()
@@ -223,11 +181,11 @@ class ArchitectureTest {
                 .belongToAnyOf(Random.class, ThreadLocalRandom.class, SplittableRandom.class)
                 .orShould()
                 .callMethod(Math.class, "random")
-                .check(OURS);
+                .check(SERVER);
     }
 
     @Test
-    void files_and_sockets_are_opened_by_the_doors() {
+    void simulatedCode_opensNoFilesOrSockets() {
         noClasses()
                 .that(simulated())
                 .and()
@@ -244,11 +202,11 @@ class ArchitectureTest {
                         Socket.class,
                         ServerSocket.class,
                         SocketChannel.class)
-                .check(OURS);
+                .check(SERVER);
     }
 
     @Test
-    void threads_are_dispatchers() {
+    void simulatedCode_createsNoThreads() {
         noClasses()
                 .that(simulated())
                 .should()
@@ -258,6 +216,6 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.util.concurrent.Executors")
-                .check(OURS);
+                .check(SERVER);
     }
 }

@@ -1,0 +1,6 @@
+#!/bin/sh
+# Copies the documentation, and the deployment files that it refers to, into a release: copy-documentation.sh DIRECTORY
+set -eu
+target=$(cd "$1" && pwd)
+cd "$(dirname -- "$0")/.."
+cp -r --parents ./*.md LICENSE docs testing/bench/RESULTS.md deploy/Containerfile deploy/kubernetes deploy/monitoring deploy/systemd "$target"
