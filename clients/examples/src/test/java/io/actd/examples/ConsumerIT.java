@@ -105,7 +105,8 @@ class ConsumerIT {
 
     @Test
     void clientExamples_writeWhatTheySay(ActdCluster cluster, Store store) throws Exception {
-        projects.runMain("client", "-Dendpoints=" + cluster.endpoints());
+        var output = projects.runMain("client", "-Dendpoints=" + cluster.endpoints());
+        assertTrue(output.contains("greeting = hello"), output);
         assertEquals("hello", store.get("greeting").orElseThrow().asString());
         assertEquals("50", store.get("config/limit").orElseThrow().asString());
         assertEquals("sold", store.get("log/918").orElseThrow().asString());

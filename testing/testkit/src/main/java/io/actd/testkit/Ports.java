@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ports {
     private static final int LOWEST = 12_000;
-    /** Many systems use higher ports for outgoing connections, so a free port could be taken before the server binds it. */
-    private static final int END = 32_000;
+    /** The README uses higher ports, and so do outgoing connections. */
+    private static final int END = 22_000;
 
     private static final int BLOCK_SIZE = 100;
     private static final int BLOCKS = (END - LOWEST) / BLOCK_SIZE;
