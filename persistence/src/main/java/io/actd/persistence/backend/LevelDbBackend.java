@@ -440,10 +440,8 @@ public final class LevelDbBackend implements Backend {
                 key = Arrays.copyOfRange(record.getKey(), 1, record.getKey().length);
                 value = record.getValue();
                 return true;
-            } catch (
-                    RuntimeException
-                            e) { // the iterator wraps LevelDB's errors, including corruption, in plain
-                                 // RuntimeExceptions
+            } catch (RuntimeException e) {
+                // The iterator may wrap LevelDB's errors, including corruption, in other exception types.
                 throw wrapFailure(e);
             }
         }
