@@ -70,11 +70,11 @@
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
     <!-- Tests with this tag are left to testing/soak. -->
-    <left.to.soak>soak</left.to.soak>
+    <excluded.tags>soak</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
-    <short.life>-XX:TieredStopAtLevel=1</short.life>
+    <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
     <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
-    <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</quick.start>
+    <test.startup.args>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
     <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s</testkit.timeouts>
     <test.jvms>2</test.jvms>
@@ -84,7 +84,7 @@
     <javac.fork>true</javac.fork>
     <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
-    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${quick.start} ${testkit.timeouts} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${test.startup.args} ${testkit.timeouts} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -224,8 +224,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${short.life} -XX:+UseSerialGC</argLine>
-            <excludedGroups>${left.to.soak}</excludedGroups>
+            <argLine>${test.jvm.args} ${test.jit.args} -XX:+UseSerialGC</argLine>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <useManifestOnlyJar>false</useManifestOnlyJar>
           </configuration>
         </plugin>
@@ -260,8 +260,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm.args} ${short.life} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</argLine>
-          <excludedGroups>${left.to.soak}</excludedGroups>
+          <argLine>${test.jvm.args} ${test.jit.args} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</argLine>
+          <excludedGroups>${excluded.tags}</excludedGroups>
           <!-- Many tests wait for elections and timers: classes run in several JVMs beside each other. -->
           <forkCount>${test.jvms}</forkCount>
           <runOrder>${test.order}</runOrder>

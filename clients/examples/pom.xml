@@ -29,7 +29,7 @@
           <!-- ConsumerIT runs this Maven again. -->
           <systemPropertyVariables combine.children="append">
             <actd.version>${project.version}</actd.version>
-            <consumer.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${quick.start} ${short.life}</consumer.jvm.options>
+            <consumer.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${test.startup.args} ${test.jit.args}</consumer.jvm.options>
             <consumer.maven.home>${maven.home}</consumer.maven.home>
             <consumer.maven.repository>${settings.localRepository}</consumer.maven.repository>
             <consumer.maven.settings>${session.request.userSettingsFile.path}</consumer.maven.settings>

@@ -19,7 +19,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
         <!-- Two parallel simulations keep two CPUs busy, and most of their objects are short-lived. -->
-        <configuration><argLine>${test.jvm.args} -XX:+UseSerialGC -Xmn512m ${short.life}</argLine></configuration>
+        <configuration><argLine>${test.jvm.args} -XX:+UseSerialGC -Xmn512m ${test.jit.args}</argLine></configuration>
       </plugin>
     </plugins>
   </build>

@@ -135,9 +135,9 @@ class ClusterIT {
     void moveLeader_transfersLeadershipToTarget() {
         ServerProcess deposed = Await.value("leadership moves", TIMEOUT, ClusterIT::moveLeader);
         cluster.inOneTerm(() -> {
-            ExternalCommand.Result assertStartFails =
+            ExternalCommand.Result rejected =
                     etcdctl(deposed.endpoint(), "move-leader", Long.toHexString(Members.id(deposed)));
-            assertTrue(assertStartFails.all().contains("no leader endpoint given"), assertStartFails.all());
+            assertTrue(rejected.all().contains("no leader endpoint given"), rejected.all());
             try (EtcdClient client = EtcdClient.connect(deposed.endpoint())) {
                 MoveLeaderRequest back = MoveLeaderRequest.newBuilder()
                         .setTargetID(Members.id(deposed))
@@ -235,8 +235,8 @@ class ClusterIT {
         ServerProcess first = SERVERS.launch(free.in(output.group(1), "m4", "--initial-cluster-state", "existing"));
         first.awaitReady();
         assertEquals("by-m1\nv\n", out(first, "get", "by-m1", "--consistency=s"));
-        String assertStartFails = etcdctl(first.endpoint(), "get", "by-m1").all();
-        assertTrue(assertStartFails.contains("etcdserver: rpc not supported for learner"), assertStartFails);
+        String rejected = etcdctl(first.endpoint(), "get", "by-m1").all();
+        assertTrue(rejected.contains("etcdserver: rpc not supported for learner"), rejected);
         assertTrue(out(first, "endpoint", "status").contains(", false, true, "));
         String notReady = page(first, "/readyz");
         assertTrue(notReady.contains("[-]non_learner failed: not supported for learner"), notReady);

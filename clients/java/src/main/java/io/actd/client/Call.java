@@ -236,26 +236,26 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     private void onAttemptClosed(Attempt attempt, Status status) {
-        var tryNextEndpoint = attempt.sent ? ErrorClassifier.classify(status) : Action.FAIL_OVER;
+        var action = attempt.sent ? ErrorClassifier.classify(status) : Action.FAIL_OVER;
         boolean last;
         boolean timedOut;
         synchronized (this) {
             running.remove(attempt);
             last = running.isEmpty();
-            if (tryNextEndpoint == Action.OUTCOME_UNKNOWN) mayBeExecuted = true;
+            if (action == Action.OUTCOME_UNKNOWN) mayBeExecuted = true;
             failures.put(attempt.endpoint.url, attempt.reason(status));
-            if (tryNextEndpoint == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
-                tryNextEndpoint = Action.REJECTED;
-            if (tryNextEndpoint == Action.LOGIN) tried.remove(attempt.endpoint);
+            if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
+                action = Action.REJECTED;
+            if (action == Action.LOGIN) tried.remove(attempt.endpoint);
             timedOut = finished;
         }
         if (isDone()) return;
         if (timedOut) {
-            if (tryNextEndpoint == Action.REJECTED) fail(ErrorClassifier.toException(status));
+            if (action == Action.REJECTED) fail(ErrorClassifier.toException(status));
             else if (last) failWithTimeout();
             return;
         }
-        switch (tryNextEndpoint) {
+        switch (action) {
             case REJECTED -> fail(ErrorClassifier.toException(status));
             case LOGIN -> {
                 calls.authToken().invalidate(attempt.token);

@@ -110,8 +110,8 @@ public final class Session implements AutoCloseable {
     /** Marks the session as lost when its validity runs out, even if no response ever arrives. */
     private void checkValidity() {
         if (!isAlive() || timer.isShutdown()) return;
-        long remainingTtl = Math.max(1, TimeUnit.NANOSECONDS.toMillis(validity.remainingNanos()));
-        timer.schedule(this::checkValidity, remainingTtl, TimeUnit.MILLISECONDS);
+        long remainingMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(validity.remainingNanos()));
+        timer.schedule(this::checkValidity, remainingMillis, TimeUnit.MILLISECONDS);
     }
 
     private void transitionTo(State next) {

@@ -290,18 +290,18 @@ final class WatchMultiplexer {
         }
     }
 
-    private synchronized void onStreamClosed(Stream onStreamClosed, Status status) {
-        if (onStreamClosed != stream) return;
+    private synchronized void onStreamClosed(Stream closedStream, Status status) {
+        if (closedStream != stream) return;
         stream = null;
         for (var watcher : onStream.values()) watcher.onRemovedFromStream();
         onStream.clear();
         pendingCreates.clear();
         if (closed) return;
-        if (ErrorClassifier.classify(status) == Action.LOGIN) calls.authToken().invalidate(onStreamClosed.token);
-        else calls.endpoints().failOver(onStreamClosed.endpoint);
+        if (ErrorClassifier.classify(status) == Action.LOGIN) calls.authToken().invalidate(closedStream.token);
+        else calls.endpoints().failOver(closedStream.endpoint);
         if (status.getCode() == Status.Code.PERMISSION_DENIED)
             failAll((AccessDeniedException) ErrorClassifier.toException(status));
-        openLater(onStreamClosed.endpoint.url + ": " + ErrorClassifier.text(status));
+        openLater(closedStream.endpoint.url + ": " + ErrorClassifier.text(status));
     }
 
     synchronized void close() {

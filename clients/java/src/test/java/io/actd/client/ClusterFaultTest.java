@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("soak")
 class ClusterFaultTest {
     /** A round takes up to half a minute. {@code testing/soak} sets the scale to ten, which gives three rounds. */
-    private static final int ROUNDS = 1 + Integer.getInteger("stories.scale", 1) / 4;
+    private static final int ROUNDS = 1 + Integer.getInteger("faults.scale", 1) / 4;
 
     private static final int WRITERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

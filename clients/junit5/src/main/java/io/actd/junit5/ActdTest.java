@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * @ActdTest(members = 3)
  * class OrdersTest {
  *     @Test
- *     void ordersSurviveTheLossOfTheLeader(ActdCluster cluster, Store store) {
+ *     void leaderKilled_ordersSurvive(ActdCluster cluster, Store store) {
  *         store.put("order/1", "open");
  *         cluster.leader().kill();
  *         assertEquals("open", store.get("order/1").orElseThrow().asString());

@@ -14,6 +14,7 @@ import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -170,7 +171,8 @@ class BadInputIT {
     @Test
     void wrongContentType_isNotServed() {
         try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
-            byte[] put = RawHttp2.grpcFrame(0, 3, new byte[] {0x0a, 0x01, 'k'});
+            byte[] request = PutRequest.newBuilder().setKey(EtcdClient.bytes("k-of-wrong-type")).build().toByteArray();
+byte[] put = RawHttp2.grpcFrame(0, request.length, request);
             client.sendPreface().call(1, PUT, "text/plain").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put);
             assertTrue(client.read().length() > 0, "no response");
         }

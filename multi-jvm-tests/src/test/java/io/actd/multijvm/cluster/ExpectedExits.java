@@ -27,8 +27,8 @@ final class ExpectedExits {
 
     /** Requires the process to run from now on. Fails if it has exited unexpectedly before. */
     void expectRunning(ServerProcess process) {
-        unexpected(process).ifPresent(describeExit -> {
-            throw new AssertionError(describeExit);
+        unexpected(process).ifPresent(message -> {
+            throw new AssertionError(message);
         });
         exitExpected = false;
     }

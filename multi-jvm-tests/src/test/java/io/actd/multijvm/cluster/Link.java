@@ -12,14 +12,14 @@ import java.util.concurrent.locks.ReentrantLock;
 final class Link {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition opened = lock.newCondition();
-    private boolean block; // guarded by lock
+    private boolean blocked; // guarded by lock
     private boolean heldBack; // guarded by lock; since the link was blocked
 
     void block() {
         lock.lock();
         try {
-            if (!block) {
-                block = true;
+            if (!blocked) {
+                blocked = true;
                 heldBack = false;
             }
         } finally {
@@ -30,7 +30,7 @@ final class Link {
     void heal() {
         lock.lock();
         try {
-            block = false;
+            blocked = false;
             opened.signalAll();
         } finally {
             lock.unlock();
@@ -40,7 +40,7 @@ final class Link {
     boolean isBlocked() {
         lock.lock();
         try {
-            return block;
+            return blocked;
         } finally {
             lock.unlock();
         }
@@ -60,7 +60,7 @@ final class Link {
     void awaitOpen() throws InterruptedException {
         lock.lock();
         try {
-            while (block) {
+            while (blocked) {
                 heldBack = true;
                 opened.await();
             }

@@ -12,7 +12,7 @@ final class Network implements AutoCloseable {
     private record Direction(String from, String to) {}
 
     private final Map<Direction, Link> links = new ConcurrentHashMap<>();
-    private final List<Direction> block = new ArrayList<>(); // in the order they were blocked
+    private final List<Direction> blocked = new ArrayList<>(); // in the order they were blocked
     private @Nullable PacketLoss loss;
 
     Link link(String from, String to) {
@@ -25,7 +25,7 @@ final class Network implements AutoCloseable {
             for (String to : members) {
                 if (!from.equals(to) && which.test(from, to)) {
                     link(from, to).block();
-                    block.add(new Direction(from, to));
+                    blocked.add(new Direction(from, to));
                 }
             }
         }
@@ -33,7 +33,7 @@ final class Network implements AutoCloseable {
 
     /** Whether every blocked link has held back data. A partition counts as a fault only if it affected the members. */
     boolean isEffective() {
-        return block.stream()
+        return blocked.stream()
                 .allMatch(direction -> link(direction.from(), direction.to()).hasHeldBack());
     }
 
@@ -50,8 +50,8 @@ final class Network implements AutoCloseable {
             loss.close();
             loss = null;
         }
-        block.forEach(direction -> link(direction.from(), direction.to()).heal());
-        block.clear();
+        blocked.forEach(direction -> link(direction.from(), direction.to()).heal());
+        blocked.clear();
     }
 
     @Override

@@ -41,7 +41,7 @@ class OverloadIT {
             LoadResult usual = load.sendBurst(300, 10_000, VALUE_BYTES);
             LoadResult peak = usual.faster(load.sendBurst(3_000, 30_000, VALUE_BYTES));
             LoadResult over = load.sendAtRate(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
-            assertTrue(over.onResponse() < over.sent(), "no overload: " + over);
+            assertTrue(over.succeeded() < over.sent(), "no overload: " + over);
             LoadResult recovered = load.sendBurst(300, 10_000, VALUE_BYTES);
             System.out.printf("peak %s; overload: %s; after it %s%n", peak, over, recovered);
             meanwhile = Math.max(meanwhile, over.ratioTo(peak));

@@ -23,17 +23,17 @@ final class LeaseRecorder {
         return ByteString.copyFromUtf8(PREFIX + lease);
     }
 
-    void record(LeaseObservations observationsOf) {
-        observationsByLease.put(observationsOf.lease(), observationsOf);
+    void record(LeaseObservations observations) {
+        observationsByLease.put(observations.lease(), observations);
     }
 
     /** The newest record of a lease. */
     LeaseObservations observationsOf(long lease) {
-        LeaseObservations observationsOf = observationsByLease.get(lease);
-        if (observationsOf == null) {
+        LeaseObservations observations = observationsByLease.get(lease);
+        if (observations == null) {
             throw new IllegalArgumentException("never granted: " + lease);
         }
-        return observationsOf;
+        return observations;
     }
 
     /** Every watch reports every event here. For each deletion the first report counts. */
@@ -74,8 +74,8 @@ final class LeaseRecorder {
 
     private List<LeaseHistory> histories() {
         return observationsByLease.values().stream()
-                .map(observationsOf ->
-                        observationsOf.toHistory(deletedNanos.getOrDefault(observationsOf.lease(), LeaseHistory.NEVER)))
+                .map(observations ->
+                        observations.toHistory(deletedNanos.getOrDefault(observations.lease(), LeaseHistory.NEVER)))
                 .toList();
     }
 }

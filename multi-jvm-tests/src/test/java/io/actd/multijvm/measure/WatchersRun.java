@@ -60,15 +60,15 @@ public final class WatchersRun implements Runnable {
     @Override
     public void run() {
         try (FaultCluster cluster = new FaultCluster().direct().start(3, memberFlags.toArray(String[]::new));
-                ManyWatchers crowd = new ManyWatchers(cluster.members(), watchers, stopping)) {
+                ManyWatchers load = new ManyWatchers(cluster.members(), watchers, stopping)) {
             measurePutRate(cluster); // warms up the JVMs
             measurePutRate(cluster);
-            crowd.putFor(USUAL);
-            System.out.println("everybody reads: " + LatencySeries.ofNanos(crowd.takeLags()));
+            load.putFor(USUAL);
+            System.out.println("everybody reads: " + LatencySeries.ofNanos(load.takeLags()));
             double usual = measurePutRate(cluster);
-            crowd.stopReading();
-            crowd.putFor(Duration.ofSeconds(seconds));
-            LatencySeries lags = LatencySeries.ofNanos(crowd.takeLags());
+            load.stopReading();
+            load.putFor(Duration.ofSeconds(seconds));
+            LatencySeries lags = LatencySeries.ofNanos(load.takeLags());
             System.out.println(stopping + " do not: " + lags);
             double meanwhile = measurePutRate(cluster);
             System.out.printf(
@@ -78,11 +78,11 @@ public final class WatchersRun implements Runnable {
                     meanwhile,
                     meanwhile / usual);
             long startNanos = System.nanoTime();
-            crowd.resumeReading();
+            load.resumeReading();
             System.out.printf(
                     Locale.ROOT, "all watchers caught up after %.1f s%n", (System.nanoTime() - startNanos) / 1e9);
-            crowd.problems().stream().limit(10).forEach(System.out::println);
-            boolean targetMet = crowd.problems().isEmpty()
+            load.problems().stream().limit(10).forEach(System.out::println);
+            boolean targetMet = load.problems().isEmpty()
                     && lags.at(0.99) <= MAX_LAG_MILLIS
                     && meanwhile / usual >= MIN_THROUGHPUT_RATIO;
             System.out.println(targetMet ? "target met" : "target missed");

@@ -87,6 +87,7 @@ public final class Bench implements Callable<Integer> {
         BOTH
     }
 
+    /** Runs the benchmark; see {@code --help}. */
     public static void main(String[] args) {
         // Kills the servers if the run is interrupted.
         Runtime.getRuntime()

@@ -90,12 +90,12 @@ final class BenchClient implements AutoCloseable {
     }
 
     private <Q, A> A await(int connection, MethodDescriptor<Q, A> method, Q request) {
-        var onResponse = new CompletableFuture<A>();
+        var future = new CompletableFuture<A>();
         send(connection, method, request, (response, status) -> {
-            if (response == null) onResponse.completeExceptionally(status.asException());
-            else onResponse.complete(response);
+            if (response == null) future.completeExceptionally(status.asException());
+            else future.complete(response);
         });
-        return onResponse.join();
+        return future.join();
     }
 
     /** Opens a bidirectional stream. */

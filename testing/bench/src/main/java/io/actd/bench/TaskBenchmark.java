@@ -116,8 +116,8 @@ final class TaskBenchmark {
         try (var threads = Executors.newFixedThreadPool(8)) {
             for (int batch = 0; batch <= 5; batch++) {
                 long startNanos = System.nanoTime();
-                for (var onResponse : threads.invokeAll(Collections.nCopies(2000, get))) {
-                    if (!onResponse.get()) throw new IllegalStateException("a Get failed");
+                for (var result : threads.invokeAll(Collections.nCopies(2000, get))) {
+                    if (!result.get()) throw new IllegalStateException("a Get failed");
                 }
                 if (batch == 0) record(target, "2 000 connections, 8 at a time, one Get each", millisSince(startNanos));
                 if (batch == 5) record(target, "the same after 10 000 connections", millisSince(startNanos));

@@ -142,9 +142,9 @@ public final class DistributedQueue {
     private Optional<Item> claim(KeyValue item) {
         var key = Bytes.of(claims + name(item, items));
         var claimId = Bytes.of(Long.toHexString(session.lease()) + "-" + CLAIMS.incrementAndGet());
-        Result.TxnResult countClaims;
+        Result.TxnResult claimed;
         try {
-            countClaims = store.when(
+            claimed = store.when(
                             Keys.key(key).isAbsent(), Keys.key(item.key()).hasModRevision(item.modRevision()))
                     .then(Op.put(key, claimId).withSession(session))
                     .otherwise(Op.get(Keys.key(key)))
@@ -154,9 +154,9 @@ public final class DistributedQueue {
             LockHandle.deleteLater(store, session, Keys.key(key).hasValue(claimId));
             throw e;
         }
-        if (countClaims.succeeded())
-            return Optional.of(new Item(store, new LockHandle(store, session, key, countClaims.revision()), item));
-        return countClaims
+        if (claimed.succeeded())
+            return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
+        return claimed
                 .getResult(0)
                 .first()
                 .filter(claim ->

@@ -33,7 +33,7 @@ public final class EphemeralKey implements AutoCloseable {
     public EphemeralKey(Store store, Op.Put put, Duration ttl) {
         this.store = requireNonNull(store, "store");
         this.put = requireNonNull(put, "put");
-        this.ttl = requireNonNull(ttl, "life");
+        this.ttl = requireNonNull(ttl, "ttl");
         register();
         this.thread = Thread.ofVirtual().name("actd-ephemeral-key").start(this::keepRegistered);
     }

@@ -58,7 +58,7 @@ public final class LeaderSelector implements AutoCloseable {
         this.store = requireNonNull(store, "store");
         this.path = requireNonNull(path, "path");
         this.id = requireNonNull(id, "id");
-        this.ttl = requireNonNull(ttl, "life");
+        this.ttl = requireNonNull(ttl, "ttl");
         this.task = requireNonNull(task, "task");
         this.thread = Thread.ofVirtual().name("actd-election-" + path).start(() -> {
             try {

@@ -32,7 +32,7 @@ public final class ServiceRegistry implements AutoCloseable {
      */
     public ServiceRegistry(Store store, Duration ttl) {
         this.store = requireNonNull(store, "store");
-        this.ttl = requireNonNull(ttl, "life");
+        this.ttl = requireNonNull(ttl, "ttl");
     }
 
     /**

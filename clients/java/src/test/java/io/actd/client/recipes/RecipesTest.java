@@ -349,7 +349,7 @@ class RecipesTest extends ServerTest {
         var ttl = Duration.ofSeconds(5);
         for (var call : Map.<String, Executable>of(
                         "id", () -> new LeaderLatch(store, "null", null, ttl),
-                        "life", () -> new LeaderLatch(store, "null", "one", null),
+                        "ttl", () -> new LeaderLatch(store, "null", "one", null),
                         "path", () -> new InterProcessMutex(store, session, null),
                         "session", () -> new InterProcessMutex(store, null, "null"),
                         "listener", () -> store.watch("null", null))
