@@ -76,7 +76,7 @@ class BackupIT {
             saving.destroyForcibly();
             member.kill9();
 
-            assertTrue(tool("verify", backup).contains("1 times the replay had the hash"));
+            assertTrue(tool("verify", backup).contains("; 1 replayed hashes match"));
             var config = servers.configure(member.config().target());
             tool(
                     "restore",
