@@ -336,7 +336,7 @@ class ClusterIT {
                         other.config().dataDir(),
                         follower.config().clientPort(),
                         follower.config().peerPort()));
-        wrong.log().await("do not lead to this process", TIMEOUT);
+        wrong.log().await("member ID mismatch", TIMEOUT);
         wrong.kill9();
         follower.restart();
         other.restart();

@@ -171,8 +171,11 @@ class BadInputIT {
     @Test
     void wrongContentType_isNotServed() {
         try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
-            byte[] request = PutRequest.newBuilder().setKey(EtcdClient.bytes("k-of-wrong-type")).build().toByteArray();
-byte[] put = RawHttp2.grpcFrame(0, request.length, request);
+            byte[] request = PutRequest.newBuilder()
+                    .setKey(EtcdClient.bytes("k-of-wrong-type"))
+                    .build()
+                    .toByteArray();
+            byte[] put = RawHttp2.grpcFrame(0, request.length, request);
             client.sendPreface().call(1, PUT, "text/plain").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, put);
             assertTrue(client.read().length() > 0, "no response");
         }

@@ -144,8 +144,7 @@ public final class DistributedQueue {
         var claimId = Bytes.of(Long.toHexString(session.lease()) + "-" + CLAIMS.incrementAndGet());
         Result.TxnResult claimed;
         try {
-            claimed = store.when(
-                            Keys.key(key).isAbsent(), Keys.key(item.key()).hasModRevision(item.modRevision()))
+            claimed = store.when(Keys.key(key).isAbsent(), Keys.key(item.key()).hasModRevision(item.modRevision()))
                     .then(Op.put(key, claimId).withSession(session))
                     .otherwise(Op.get(Keys.key(key)))
                     .idempotent()
@@ -156,8 +155,7 @@ public final class DistributedQueue {
         }
         if (claimed.succeeded())
             return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
-        return claimed
-                .getResult(0)
+        return claimed.getResult(0)
                 .first()
                 .filter(claim ->
                         claim.value().equals(claimId)) // an earlier attempt claimed it, but the response was lost

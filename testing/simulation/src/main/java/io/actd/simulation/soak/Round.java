@@ -61,6 +61,11 @@ record Round(long seed, List<String> testNames, int scale) {
     }
 
     List<String> failover() {
-        return List.of("multi-jvm-tests/scripts/measure-failover", "--kills", Integer.toString(KILLS * scale), "--transfers", "0");
+        return List.of(
+                "multi-jvm-tests/scripts/measure-failover",
+                "--kills",
+                Integer.toString(KILLS * scale),
+                "--transfers",
+                "0");
     }
 }

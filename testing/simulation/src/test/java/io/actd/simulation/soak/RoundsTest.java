@@ -64,7 +64,9 @@ class RoundsTest {
                                 "-Dfaults.grace=1000",
                                 "-Dkept.logs=" + Path.of("/logs").toAbsolutePath())),
                 commands.toString());
-        assertEquals(List.of("multi-jvm-tests/scripts/measure-failover", "--kills", "8", "--transfers", "0"), commands.get(1));
+        assertEquals(
+                List.of("multi-jvm-tests/scripts/measure-failover", "--kills", "8", "--transfers", "0"),
+                commands.get(1));
         assertTrue(
                 round.replayCommand("BIT")
                         .contains("-Dit.test=BIT -Dexcluded.tags=nothing -Dfaults.seed=7 -Dfaults.scale=2"),
