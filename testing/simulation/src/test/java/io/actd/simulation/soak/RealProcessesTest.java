@@ -35,7 +35,7 @@ class RealProcessesTest {
     }
 
     private void writeScript(String lines) throws IOException {
-        var file = module.resolve("failover");
+        var file = Files.createDirectories(module.resolve("scripts")).resolve("measure-failover");
         Files.writeString(file, "#!/bin/sh\n" + lines);
         assertTrue(file.toFile().setExecutable(true));
     }

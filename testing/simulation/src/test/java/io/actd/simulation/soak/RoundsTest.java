@@ -3,6 +3,7 @@ package io.actd.simulation.soak;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,5 +72,11 @@ class RoundsTest {
                 round.replayCommand("BIT")
                         .contains("-Dit.test=BIT -Dexcluded.tags=nothing -Dfaults.seed=7 -Dfaults.scale=2"),
                 round.replayCommand("BIT"));
+    }
+
+    @Test
+    void failoverCommand_namesScriptOfProject() {
+        var script = new Round(7, List.of(Round.FAILOVER), 1).failover().getFirst();
+        assertTrue(Files.isExecutable(Path.of("../..", script)), script);
     }
 }
