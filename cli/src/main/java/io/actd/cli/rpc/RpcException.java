@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A failed call, with its gRPC status code and description. */
 public final class RpcException extends RuntimeException {
+    // The gRPC status codes that commands distinguish.
     public static final int OK = 0;
     public static final int CANCELLED = 1;
     public static final int UNKNOWN = 2;

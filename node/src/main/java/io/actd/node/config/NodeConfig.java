@@ -13,39 +13,24 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
-import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.wal.Wal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
- *
- * @param dataDir the directory that contains {@code member/}
- */
+/** The configuration of a member, built from flags that {@link ConfigValidator} has accepted. */
 public record NodeConfig(
         String name,
-        Path dataDir,
-        Path walDir,
         Urls urls,
         Bootstrap bootstrap,
-        Reconfiguration reconfiguration,
         Raft raft,
         Storage storage,
-        Limits limits,
+        Api api,
         Security security,
-        AuthSettings auth,
-        Optional<AuditSettings> audit,
-        Warnings warnings,
-        Map<FeatureGate, Boolean> gates,
-        CorruptionCheckSettings corruptionChecks,
-        Optional<TracingFlags> tracing,
-        boolean extensiveMetrics) {
+        Observability observability,
+        Map<FeatureGate, Boolean> gates) {
     /**
      * The URLs that this member listens on and advertises.
      *
@@ -82,66 +67,98 @@ public record NodeConfig(
      *
      * @param initialTickAdvance {@code --initial-election-tick-advance}
      */
-    public record Raft(Duration heartbeat, Duration electionTimeout, boolean preVote, boolean initialTickAdvance) {}
+    public record Raft(
+            Duration heartbeat,
+            Duration electionTimeout,
+            boolean preVote,
+            boolean initialTickAdvance,
+            Reconfiguration reconfiguration) {}
 
     /**
-     * Storage, retention and compaction settings.
+     * Where the member stores its data, how much of it, and for how long.
      *
-     * @param quotaBytes the effective quota; -1 for none
-     * @param diskReserveBytes 0 for none
-     * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a
-     *     new store
+     * @param dataDir the directory that contains {@code member/}
+     * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
      */
     public record Storage(
-            long snapshotCount,
-            long catchupEntries,
-            int maxWals,
-            long quotaBytes,
-            long diskReserveBytes,
-            int compactionBatchLimit,
-            Duration compactionPause,
-            AutoCompaction autoCompaction,
-            Optional<StorageEngine> backend) {}
+            Path dataDir,
+            Path walDir,
+            Optional<StorageEngine> backend,
+            LogRetention logRetention,
+            Quota quota,
+            Compaction compaction,
+            CorruptionCheckSettings corruptionChecks) {}
 
     /**
-     * Limits on client requests, and optional services.
+     * How much of the Raft log is retained.
+     *
+     * @param snapshotCount applied entries between snapshots
+     * @param catchupEntries entries retained for slow followers
+     * @param maxWals WAL segments retained; 0 for all
+     */
+    public record LogRetention(long snapshotCount, long catchupEntries, int maxWals) {}
+
+    /**
+     * The thresholds of the NOSPACE alarm.
+     *
+     * @param backendBytes the maximum size of the store; -1 for none
+     * @param diskReserveBytes the minimum free disk space; 0 for none
+     */
+    public record Quota(long backendBytes, long diskReserveBytes) {}
+
+    /**
+     * How the MVCC history is compacted.
+     *
+     * @param batchLimit revisions deleted per batch
+     * @param pause the time between batches
+     */
+    public record Compaction(int batchLimit, Duration pause, AutoCompaction auto) {}
+
+    /**
+     * The settings of the client API.
      *
      * @param learnerReads whether a learner serves linearizable reads
-     * @param gateway whether the JSON gateway is enabled
      */
-    public record Limits(
-            int maxTxnOps,
-            int maxRequestBytes,
-            int maxConcurrentStreams,
-            int maxConnectionsPerAddress,
-            Duration pingInterval,
-            Duration pingTimeout,
-            Duration watchProgressInterval,
-            boolean learnerReads,
-            boolean gateway,
-            Set<String> corsOrigins,
-            Set<String> hostWhitelist) {}
+    public record Api(
+            Limits limits, KeepAlive keepAlive, Http http, Duration watchProgressInterval, boolean learnerReads) {}
+
+    /** Limits on clients. A {@code maxConnectionsPerAddress} of 0 means unlimited. */
+    public record Limits(int maxTxnOps, int maxRequestBytes, int maxConcurrentStreams, int maxConnectionsPerAddress) {}
+
+    /** The pings on idle client connections. A zero interval disables them. */
+    public record KeepAlive(Duration interval, Duration timeout) {}
 
     /**
-     * TLS settings for clients and peers.
+     * The settings of HTTP requests other than gRPC.
+     *
+     * @param gateway whether the JSON gateway is enabled
+     */
+    public record Http(boolean gateway, Set<String> corsOrigins, Set<String> hostWhitelist) {}
+
+    /**
+     * TLS for clients and peers, authentication and auditing.
      *
      * @param skipPeerHostCheck accept a peer's certificate regardless of the hosts it names
      */
-    public record Security(TlsSettings clients, TlsSettings peers, int selfSignedYears, boolean skipPeerHostCheck) {}
+    public record Security(
+            TlsSettings clients,
+            TlsSettings peers,
+            int selfSignedYears,
+            boolean skipPeerHostCheck,
+            AuthSettings auth,
+            Optional<AuditSettings> audit) {}
 
     /**
-     * Durations above which an operation is logged as slow (spec OP-105).
+     * The settings of metrics, tracing and slow-operation warnings (spec OP-105).
      *
-     * @param apply for applying a command, on each member
-     * @param unaryRequest for a unary call, from arrival to response
+     * @param slowApply applying a command is logged if it takes longer
+     * @param slowUnaryRequest a unary call is logged if it takes longer from arrival to response
+     * @param tracing empty if tracing is disabled
      */
-    public record Warnings(Duration apply, Duration unaryRequest) {}
+    public record Observability(
+            Duration slowApply, Duration slowUnaryRequest, Optional<TracingFlags> tracing, boolean extensiveMetrics) {}
 
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
-    private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
-    private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1000;
-    private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
-    private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     /** Returns how often the remaining TTLs of leases are replicated (spec L-7); zero if checkpoints are disabled. */
     public Duration leaseCheckpointInterval() {
@@ -166,24 +183,17 @@ public record NodeConfig(
                 bootstrap.forceNew(),
                 bootstrap.replaceLostDisks(),
                 Optional.empty());
-        return new NodeConfig(
-                name,
-                dataDir,
-                walDir,
-                urls,
-                updated,
-                reconfiguration,
-                raft,
-                storage,
-                limits,
-                security,
-                auth,
-                audit,
-                warnings,
-                gates,
-                corruptionChecks,
-                tracing,
-                extensiveMetrics);
+        return new NodeConfig(name, urls, updated, raft, storage, api, security, observability, gates);
+    }
+
+    /** Returns the directory that contains {@code member/}. */
+    public Path dataDir() {
+        return storage.dataDir();
+    }
+
+    /** Returns the WAL directory, by default {@code member/wal} in the data directory. */
+    public Path walDir() {
+        return storage.walDir();
     }
 
     /**
@@ -191,80 +201,8 @@ public record NodeConfig(
      *
      * @throws ConfigException if the SRV lookup fails, or the auth or audit flags are invalid
      */
-    public static NodeConfig of(FlagValues settings) throws ConfigException {
-        var name = settings.text("name");
-        var dataDir = Path.of(settings.optional("data-dir").orElse(name + ".etcd"));
-        var walDir = settings.optional("wal-dir")
-                .map(Path::of)
-                .orElse(dataDir.resolve("member").resolve("wal"));
-        return new NodeConfig(
-                name,
-                dataDir,
-                walDir,
-                new Urls(
-                        settings.urls("listen-peer-urls"),
-                        settings.urls("listen-client-urls"),
-                        settings.urls("listen-client-http-urls"),
-                        settings.urls("listen-metrics-urls"),
-                        settings.urls("listen-management-urls"),
-                        settings.urls("initial-advertise-peer-urls"),
-                        settings.urls("advertise-client-urls")),
-                bootstrap(settings, name, walDir),
-                new Reconfiguration(settings.bool("strict-reconfig-check"), clamp(settings.number("max-learners"))),
-                new Raft(
-                        Duration.ofMillis(settings.number("heartbeat-interval")),
-                        Duration.ofMillis(settings.number("election-timeout")),
-                        settings.bool("pre-vote"),
-                        settings.bool("initial-election-tick-advance")),
-                storage(settings),
-                limits(settings),
-                TlsFlags.read(settings),
-                AuthSettings.of(settings),
-                AuditSettings.from(settings),
-                new Warnings(
-                        settings.duration("warning-apply-duration"),
-                        settings.duration("warning-unary-request-duration")),
-                settings.gates(),
-                corruptionChecks(settings),
-                TracingFlags.of(settings),
-                settings.text("metrics").equals("extensive"));
-    }
-
-    private static CorruptionCheckSettings corruptionChecks(FlagValues settings) throws ConfigException {
-        var gates = settings.gates();
-        return new CorruptionCheckSettings(
-                gates.getOrDefault(FeatureGate.InitialCorruptCheck, false),
-                settings.duration("corrupt-check-time"),
-                gates.getOrDefault(FeatureGate.CompactHashCheck, false)
-                        ? settings.duration("compact-hash-check-time")
-                        : Duration.ZERO);
-    }
-
-    /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
-    private static Bootstrap bootstrap(FlagValues settings, String name, Path walDir) throws ConfigException {
-        var discovery = DiscoveryFlags.of(settings);
-        return new Bootstrap(
-                initialMembers(settings, name, walDir),
-                settings.text(discovery.isPresent() ? "discovery-token" : "initial-cluster-token"),
-                settings.text("initial-cluster-state").equals("existing"),
-                settings.bool("force-new-cluster"),
-                settings.bool("replace-lost-disks"),
-                discovery);
-    }
-
-    private static Map<String, List<Url>> initialMembers(FlagValues settings, String name, Path walDir)
-            throws ConfigException {
-        if (settings.isSet("initial-cluster")) return settings.urlMap("initial-cluster");
-        var own = settings.urls("initial-advertise-peer-urls");
-        var domain = settings.text("discovery-srv");
-        // A member that has a WAL restarts without DNS.
-        if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
-        return SrvRecords.initialMembers(
-                System.getProperty("java.naming.provider.url", "dns:"),
-                domain,
-                settings.text("discovery-srv-name"),
-                name,
-                own);
+    public static NodeConfig of(FlagValues flags) throws ConfigException {
+        return new NodeConfigReader(flags).read();
     }
 
     /**
@@ -283,47 +221,5 @@ public record NodeConfig(
         } catch (UsageException | ConfigException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-    }
-
-    private static Storage storage(FlagValues settings) {
-        var quota = settings.number("quota-backend-bytes");
-        return new Storage(
-                settings.number("snapshot-count"),
-                settings.number("snapshot-catchup-entries"),
-                clamp(settings.number("max-wals")),
-                quota == 0 ? DEFAULT_QUOTA_BYTES : Math.max(quota, -1),
-                settings.number("disk-reserve-bytes"),
-                settings.number("compaction-batch-limit") <= 0
-                        ? DEFAULT_COMPACTION_BATCH_LIMIT
-                        : clamp(settings.number("compaction-batch-limit")),
-                orDefault(settings.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE),
-                CompactionRetention.of(settings),
-                settings.text("backend").equals("auto")
-                        ? Optional.empty()
-                        : Optional.of(
-                                StorageEngine.valueOf(settings.text("backend").toUpperCase(Locale.ROOT))));
-    }
-
-    private static Limits limits(FlagValues settings) {
-        return new Limits(
-                clamp(settings.number("max-txn-ops")),
-                clamp(settings.number("max-request-bytes")),
-                clamp(settings.number("max-concurrent-streams")),
-                clamp(settings.number("max-connections-per-address")),
-                settings.duration("grpc-keepalive-interval"),
-                settings.duration("grpc-keepalive-timeout"),
-                orDefault(settings.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),
-                settings.bool("learner-linearizable-reads"),
-                settings.bool("enable-grpc-gateway"),
-                Set.copyOf(settings.list("cors")),
-                Set.copyOf(settings.list("host-whitelist")));
-    }
-
-    private static Duration orDefault(Duration given, Duration defaultValue) {
-        return given.isZero() || given.isNegative() ? defaultValue : given;
-    }
-
-    private static int clamp(long value) {
-        return Math.clamp(value, 0, Integer.MAX_VALUE);
     }
 }

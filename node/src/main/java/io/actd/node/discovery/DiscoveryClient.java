@@ -44,19 +44,21 @@ final class DiscoveryClient implements AutoCloseable {
 
     private ManagedChannel channel(String endpoint) throws IOException {
         int scheme = endpoint.indexOf("://");
-        boolean plain = endpoint.startsWith("http://") || (scheme < 0 && !flags.secure());
+        boolean plain =
+                endpoint.startsWith("http://") || (scheme < 0 && !flags.tls().byDefault());
         var builder = NettyChannelBuilder.forTarget("dns:///" + endpoint.substring(scheme < 0 ? 0 : scheme + 3))
                 .withOption(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                        Math.toIntExact(flags.dialTimeout().toMillis()))
-                .keepAliveTime(flags.keepaliveTime().toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(flags.keepaliveTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                        Math.toIntExact(flags.timeouts().dial().toMillis()))
+                .keepAliveTime(flags.timeouts().keepaliveTime().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(flags.timeouts().keepaliveTimeout().toNanos(), TimeUnit.NANOSECONDS);
         if (plain) return builder.usePlaintext().build();
         var tls = GrpcSslContexts.forClient();
-        if (flags.skipVerify()) tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        else if (flags.caFile().isPresent()) tls.trustManager(flags.caFile().get());
-        if (flags.certificate().isPresent() && flags.key().isPresent())
-            tls.keyManager(flags.certificate().get(), flags.key().get());
+        if (flags.tls().skipVerify()) tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        else if (flags.tls().caFile().isPresent())
+            tls.trustManager(flags.tls().caFile().get());
+        if (flags.tls().certificate().isPresent() && flags.tls().key().isPresent())
+            tls.keyManager(flags.tls().certificate().get(), flags.tls().key().get());
         return builder.sslContext(tls.build()).build();
     }
 
@@ -88,7 +90,7 @@ final class DiscoveryClient implements AutoCloseable {
                 var authInterceptor = MetadataUtils.newAttachHeadersInterceptor(authenticate(channel));
                 return rpc.apply(KVGrpc.newBlockingStub(channel)
                         .withInterceptors(authInterceptor)
-                        .withDeadlineAfter(flags.requestTimeout()));
+                        .withDeadlineAfter(flags.timeouts().request()));
             } catch (StatusRuntimeException e) {
                 if (!isRetryable(e) || tried == channels.size()) throw e;
                 current = (current + 1) % channels.size();
@@ -104,7 +106,8 @@ final class DiscoveryClient implements AutoCloseable {
                 .setName(flags.user().get())
                 .setPassword(flags.password())
                 .build();
-        var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(flags.requestTimeout());
+        var auth = AuthGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(flags.timeouts().request());
         metadata.put(TOKEN, auth.authenticate(request).getToken());
         return metadata;
     }

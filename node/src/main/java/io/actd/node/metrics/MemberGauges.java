@@ -30,7 +30,7 @@ final class MemberGauges {
         this.alarms = new AlarmGauges(registry);
         this.memory = new MemoryGauges(registry);
         registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
-                .set((double) config.storage().quotaBytes());
+                .set((double) config.storage().quota().backendBytes());
         registry.gauges(
                         "etcd_server_version",
                         "The etcd version that this server is compatible with.",

@@ -24,11 +24,16 @@ public final class NodeMetrics {
     /** Registers all metrics, and starts the span exporter if tracing is enabled. */
     public NodeMetrics(NodeConfig config) {
         // The OpenTelemetry SDK is loaded only if tracing is enabled.
-        tracing = config.tracing().isPresent() ? new Tracing(config.tracing().get()) : null;
-        member = new MemberMeters(registry, config.warnings().apply(), tracing);
+        tracing = config.observability().tracing().isPresent()
+                ? new Tracing(config.observability().tracing().get())
+                : null;
+        member = new MemberMeters(registry, config.observability().slowApply(), tracing);
         peers = new PeerMeters(registry);
         api = new ApiMeters(
-                registry, config.extensiveMetrics(), config.warnings().unaryRequest(), tracing);
+                registry,
+                config.observability().extensiveMetrics(),
+                config.observability().slowUnaryRequest(),
+                tracing);
         gauges = new MemberGauges(registry, config);
         ProcessMetrics.register(registry);
     }

@@ -54,8 +54,8 @@ final class ComponentSettings {
     }
 
     static MemberConfig member(NodeConfig config, MemberIdentity identity) {
-        var timing = config.raft();
-        var incarnation = config.storage();
+        var raft = config.raft();
+        var storage = config.storage();
         return new MemberConfig(
                 identity.self(),
                 identity.clusterId(),
@@ -63,48 +63,48 @@ final class ComponentSettings {
                 identity.members(),
                 config.dataDir(),
                 config.walDir(),
-                incarnation.maxWals(),
-                timing.heartbeat(),
-                timing.electionTimeout(),
-                timing.preVote(),
-                timing.initialTickAdvance(),
-                incarnation.snapshotCount(),
-                incarnation.catchupEntries(),
-                incarnation.quotaBytes(),
-                incarnation.diskReserveBytes(),
-                config.limits().maxRequestBytes(),
-                config.limits().watchProgressInterval(),
+                storage.logRetention().maxWals(),
+                raft.heartbeat(),
+                raft.electionTimeout(),
+                raft.preVote(),
+                raft.initialTickAdvance(),
+                storage.logRetention().snapshotCount(),
+                storage.logRetention().catchupEntries(),
+                storage.quota().backendBytes(),
+                storage.quota().diskReserveBytes(),
+                config.api().limits().maxRequestBytes(),
+                config.api().watchProgressInterval(),
                 config.leaseCheckpointInterval(),
-                incarnation.compactionBatchLimit(),
-                incarnation.compactionPause(),
-                incarnation.autoCompaction(),
-                config.reconfiguration(),
+                storage.compaction().batchLimit(),
+                storage.compaction().pause(),
+                storage.compaction().auto(),
+                config.raft().reconfiguration(),
                 ServerVersion.CURRENT.toString(),
-                config.corruptionChecks());
+                config.storage().corruptionChecks());
     }
 
     static ApiConfig api(NodeConfig config, Security security) {
-        var limits = config.limits();
+        var limits = config.api().limits();
         return new ApiConfig(
                 Version.ETCD,
                 limits.maxRequestBytes(),
                 limits.maxTxnOps(),
-                config.storage().quotaBytes(),
+                config.storage().quota().backendBytes(),
                 limits.maxConcurrentStreams(),
                 limits.maxConnectionsPerAddress(),
                 config.raft().electionTimeout(),
-                limits.pingInterval(),
-                limits.pingTimeout(),
-                limits.corsOrigins(),
-                limits.hostWhitelist(),
-                limits.learnerReads(),
-                limits.gateway(),
+                config.api().keepAlive().interval(),
+                config.api().keepAlive().timeout(),
+                config.api().http().corsOrigins(),
+                config.api().http().hostWhitelist(),
+                config.api().learnerReads(),
+                config.api().http().gateway(),
                 security.auth(),
                 audit(config, security));
     }
 
     private static @Nullable AuditConfig audit(NodeConfig config, Security security) {
-        var settings = config.audit().orElse(null);
+        var settings = config.security().audit().orElse(null);
         return settings == null
                 ? null
                 : new AuditConfig(security.audit().orElseThrow(), settings.kinds(), settings.prefixes());

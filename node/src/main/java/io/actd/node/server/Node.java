@@ -1,11 +1,7 @@
 package io.actd.node.server;
 
-import com.typesafe.config.Config;
 import io.actd.actors.bootstrap.ClusterDirectory;
 import io.actd.actors.bootstrap.ClusterDirectoryClient;
-import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
-import io.actd.actors.bootstrap.JoinMessage.NotReady;
-import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
@@ -13,17 +9,10 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.StorageSettings;
-import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
-import io.actd.node.config.InitialCluster;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.discovery.Discovery;
-import io.actd.node.discovery.DiscoveryException;
-import io.actd.node.dispatch.ActorSystems;
-import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
 import io.actd.persistence.backend.BackendFactory;
@@ -31,30 +20,24 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.wal.WalMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.management.javadsl.ReadinessCheckSetup;
-import org.apache.pekko.remote.RemoteTransportException;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,17 +66,11 @@ public final class Node {
     private final Listeners listeners;
     private final DuplicateBootstrapMonitor duplicateBootstrap;
     private final NodeRestarter restarter;
-    private volatile DescribeResponse starting = NotReady.INSTANCE;
-    private volatile @Nullable BootstrapOrJoin arrival;
+    private final IdentityResolver identityResolver;
 
     private volatile boolean stopping;
 
-    private Node(
-            NodeConfig config,
-            Security security,
-            Failpoints failpoints,
-            HostProcess host,
-            ShutdownThread shutdownThread) {
+    Node(NodeConfig config, Security security, Failpoints failpoints, HostProcess host, ShutdownThread shutdownThread) {
         var clock = host.clock();
         var random =
                 new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
@@ -109,10 +86,11 @@ public final class Node {
         this.network = new TcpNetwork(metrics.peers(), environment, tls, this::onOtherIncarnation);
         shutdownThread.onClose(network::close);
         security.audit().ifPresent(audit -> metrics.bindAuditLog(audit::dropped));
-        this.system = createSystem(tls);
+        this.system = new ActorSystemFactory(config, host, tls, this::isReady).create(Guardian.create(this::member));
         this.listeners = new Listeners(system, config, metrics, security);
         this.duplicateBootstrap = new DuplicateBootstrapMonitor(
                 new ClusterDirectoryClient(network), config, environment, () -> readyMember() != null);
+        this.identityResolver = new IdentityResolver(config, environment, new ClusterDirectoryClient(network));
         this.restarter = new NodeRestarter(host);
     }
 
@@ -129,34 +107,6 @@ public final class Node {
         if (shutdown.getShutdownReason().isPresent()) throw new StartupException("the member stopped while starting");
     }
 
-    private ActorSystem<Object> createSystem(PeerTls tls) {
-        var guardian = Guardian.create(this::member);
-        try {
-            var peers = PeerConfig.of(
-                    PortCheck.freeOnLoopback(),
-                    ComponentSettings.arteryUrls(config),
-                    config.urls().peers().stream().allMatch(Url::secure));
-            return ActorSystems.create(guardian, ComponentSettings.SYSTEM_NAME, setup(peers, tls));
-        } catch (IOException | RemoteTransportException e) {
-            log.atWarn()
-                    .addKeyValue("error", e.getMessage())
-                    .log("failed to start Artery; running without Pekko Cluster");
-            return ActorSystems.create(
-                    guardian, ComponentSettings.SYSTEM_NAME, setup(PeerConfig.withoutCluster(), tls));
-        }
-    }
-
-    private ActorSystemSetup setup(Config peers, PeerTls tls) {
-        var classes = host.classLoader().orElseGet(Node.class::getClassLoader);
-        var settings = ComponentSettings.system(peers, host.overrides(), classes);
-        var setup = ActorSystemSetup.create(
-                BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
-        setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
-        return config.urls().management().isEmpty()
-                ? setup
-                : setup.withSetup(ReadinessCheckSetup.create(system -> List.of(this::isReady)));
-    }
-
     private void onOtherIncarnation(List<String> peerUrls) {
         var member = opened.getNow(null);
         if (member != null) duplicateBootstrap.onOtherIncarnation(member, peerUrls);
@@ -169,13 +119,13 @@ public final class Node {
     private Behavior<Member.Command> member(MemberConfig memberConfig) {
         var storage = StorageSettings.DEFAULT.withEngine(
                 BackendFactory.of(config.storage().backend()));
-        var parts = new MemberDependencies(environment, storage, host.network(network), metrics.member());
-        return Member.create(memberConfig, parts, opened::complete, ready);
+        var dependencies = new MemberDependencies(environment, storage, host.network(network), metrics.member());
+        return Member.create(memberConfig, dependencies, opened::complete, ready);
     }
 
     private void openPeerPorts() throws StartupException {
         var directory = system.systemActorOf(
-                ClusterDirectory.create(this::beforeMember, () -> opened.getNow(null), this::readyMember),
+                ClusterDirectory.create(identityResolver::describe, () -> opened.getNow(null), this::readyMember),
                 ClusterDirectory.NAME,
                 Props.empty());
         try {
@@ -201,104 +151,28 @@ public final class Node {
      * @throws StartupException if it cannot be started; whatever was started is stopped again
      */
     public static Node start(NodeConfig config, Failpoints failpoints, HostProcess host) throws StartupException {
-        var existing = superseded(config);
-        if (existing.isPresent()) {
-            return start(
-                    DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get()),
-                    failpoints,
-                    host,
-                    true);
-        }
-        try {
-            return start(config, failpoints, host, false);
-        } catch (StartupException e) {
-            if (superseded(config).isPresent()) return start(config, failpoints, host);
-            if (!e.isLogRollback() || config.bootstrap().forceNew() || !hasOthers(config)) throw e;
-            if (!config.bootstrap().replaceLostDisks()) {
-                throw new StartupException(
-                        e.getMessage() + "; the others have its data: move " + config.dataDir()
-                                + " aside and start this member again",
-                        e);
-            }
-            log.atWarn()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("this member's disk has lost data; rejoining the cluster with an empty disk");
-            return start(config, failpoints, host, true);
-        }
-    }
-
-    private static Optional<MarkerFile.Members> superseded(NodeConfig config) {
-        return config.bootstrap().forceNew()
-                ? Optional.empty()
-                : MarkerFile.SUPERSEDED.read(new SystemDisk(), config.dataDir());
-    }
-
-    private static boolean hasOthers(NodeConfig config) {
-        try {
-            return !InitialCluster.of(discovered(config)).peerUrls().isEmpty();
-        } catch (ConfigException | StartupException e) {
-            return false; // the bootstrap flags are validated only on the first start
-        }
-    }
-
-    /** Adds the initial members from the discovery service, if one is configured. Blocks until all have registered. */
-    private static NodeConfig discovered(NodeConfig config) throws StartupException {
-        var flags = config.bootstrap().discovery();
-        if (flags.isEmpty()) return config;
-        try {
-            return config.withInitialMembers(Discovery.initialMembers(
-                    flags.get(), config.name(), config.urls().advertisedPeers()));
-        } catch (DiscoveryException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
+        return new NodeLauncher(failpoints, host).launch(config);
     }
 
     /**
-     * @param rejoin whether to rejoin the existing cluster as if the disk were empty
+     * Opens the ports and starts the member. Blocks until it serves clients.
+     *
+     * @param relaunch starts a replacement node if this one turns out to be a duplicate bootstrap
      */
-    private static Node start(NodeConfig given, Failpoints failpoints, HostProcess host, boolean rejoin)
-            throws StartupException {
-        var shutdownThread = new ShutdownThread();
+    void startUp(StartMode mode, Callable<Node> relaunch) throws StartupException {
         try {
-            return start(given, failpoints, host, rejoin, shutdownThread);
-        } catch (Throwable failure) {
-            shutdownThread.close().join();
-            throw failure;
-        }
-    }
-
-    private static Node start(
-            NodeConfig given, Failpoints failpoints, HostProcess host, boolean rejoin, ShutdownThread shutdownThread)
-            throws StartupException {
-        checkPorts(given.urls());
-        DataDir.prepare(given.dataDir());
-        DataDir.claim(given.dataDir(), shutdownThread);
-        Optional<WalMetadata> owner =
-                rejoin ? Optional.empty() : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
-        if (owner.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
-        var config = owner.isPresent() ? given : discovered(given);
-        var security = Security.open(config);
-        security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
-        // A member that has a WAL ignores the bootstrap flags (spec OP-32).
-        var cluster = owner.isPresent() ? null : initialCluster(config);
-        var node = new Node(config, security, failpoints, host, shutdownThread);
-        try {
-            owner.ifPresent(node::tellHistory);
-            node.watchSystem();
-            node.openPeerPorts();
-            node.listeners.openMetrics(node::waitReason);
-            var identity = cluster == null
-                    ? MemberIdentity.forRestart(
-                            config, owner.get().memberId(), owner.get().clusterId())
-                    : node.arrive(cluster, rejoin);
-            StartupLog.write(config, identity, owner.isPresent());
-            node.run(identity);
-            node.restartIfSuperseded(given, failpoints);
+            if (mode instanceof StartMode.Restart(var wal)) identityResolver.announceIncarnation(wal);
+            watchSystem();
+            openPeerPorts();
+            listeners.openMetrics(identityResolver::waitReason);
+            var identity = identityResolver.resolve(mode);
+            StartupLog.write(config, identity, mode instanceof StartMode.Restart);
+            run(identity);
+            restartIfSuperseded(relaunch);
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
-            node.abort();
+            abort();
             throw e;
         }
-        return node;
     }
 
     /**
@@ -313,53 +187,6 @@ public final class Node {
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             log.atWarn().setCause(e).log("actor system did not terminate after a failed start");
         }
-    }
-
-    private static void checkPorts(NodeConfig.Urls places) throws StartupException {
-        log.atInfo()
-                .addKeyValue("listen-peer-urls", StartupLog.texts(places.peers()))
-                .log("configuring peer listeners");
-        PortCheck.check(places.peers());
-        log.atInfo()
-                .addKeyValue("listen-client-urls", StartupLog.texts(places.clients()))
-                .log("configuring client listeners");
-        PortCheck.check(places.clients());
-        PortCheck.check(places.http());
-        PortCheck.check(places.metrics());
-        PortCheck.check(places.management());
-    }
-
-    private static InitialCluster initialCluster(NodeConfig config) throws StartupException {
-        try {
-            return InitialCluster.of(config);
-        } catch (ConfigException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private MemberIdentity arrive(InitialCluster cluster, boolean rejoin) throws StartupException {
-        var disk = rejoin ? DiskIdentity.generate(environment) : DiskIdentity.of(environment, config.walDir());
-        var arriving = new BootstrapOrJoin(cluster, new ClusterDirectoryClient(network), disk.disk(), !rejoin);
-        arrival = arriving;
-        var arrived = arriving.resolve();
-        if (rejoin) DataDir.setAside(config);
-        disk.withIncarnation(arrived.incarnation(), environment, config.walDir());
-        return arrived.identity();
-    }
-
-    private String waitReason() {
-        var arriving = arrival;
-        return arriving == null ? "the member is starting" : arriving.waitReason();
-    }
-
-    private void tellHistory(WalMetadata owner) {
-        var disk = DiskIdentity.read(environment.disk(), config.walDir());
-        if (disk != null) starting = new Starting(owner.clusterId(), disk.incarnation());
-    }
-
-    private DescribeResponse beforeMember() {
-        var arriving = arrival;
-        return arriving == null ? starting : arriving.response();
     }
 
     private void run(MemberIdentity identity) throws StartupException {
@@ -383,12 +210,12 @@ public final class Node {
         var superseded = new StartupException("this member has bootstrapped a cluster that exists already");
         duplicateBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));
-        var early = opened.join();
-        metrics.bind(early);
-        listeners.bindMember(early);
+        var openedMember = opened.join();
+        metrics.bind(openedMember);
+        listeners.bindMember(openedMember);
         ApiServer clients;
         try {
-            clients = listeners.prepareClients(early);
+            clients = listeners.prepareClients(openedMember);
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead
         }
@@ -402,13 +229,13 @@ public final class Node {
     }
 
     /** The new start reads the marker, and either rejoins the existing cluster or fails with advice for the operator. */
-    private void restartIfSuperseded(NodeConfig given, Failpoints failpoints) {
+    private void restartIfSuperseded(Callable<Node> relaunch) {
         duplicateBootstrap.detected().whenComplete((marked, failure) -> {
             if (failure != null) exit(NodeExit.FAILED, StartupException.reason(failure));
             else if (!stopping)
                 restarter.begin(() -> {
                     shutDown();
-                    return start(given, failpoints, host);
+                    return relaunch.call();
                 });
         });
     }

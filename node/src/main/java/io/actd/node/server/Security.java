@@ -44,7 +44,7 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthCo
         return new Security(
                 open(config, "client", config.security().clients(), clientUrls),
                 open(config, "peer", config.security().peers(), nodeUrls.peers()),
-                auth(config.auth()),
+                auth(config.security().auth()),
                 audit(config));
     }
 
@@ -56,8 +56,8 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthCo
     }
 
     private static Optional<AuditFile> audit(NodeConfig config) throws StartupException {
-        if (config.audit().isEmpty()) return Optional.empty();
-        var settings = config.audit().get();
+        if (config.security().audit().isEmpty()) return Optional.empty();
+        var settings = config.security().audit().get();
         try {
             return Optional.of(new AuditFile(settings));
         } catch (IOException e) {

@@ -30,10 +30,12 @@ final class StartupLog {
                 .addKeyValue("wal-dir", config.walDir())
                 .addKeyValue("heartbeat-interval", config.raft().heartbeat())
                 .addKeyValue("election-timeout", config.raft().electionTimeout())
-                .addKeyValue("snapshot-count", config.storage().snapshotCount())
-                .addKeyValue("snapshot-catchup-entries", config.storage().catchupEntries())
-                .addKeyValue("quota-backend-bytes", config.storage().quotaBytes())
-                .addKeyValue("disk-reserve-bytes", config.storage().diskReserveBytes())
+                .addKeyValue("snapshot-count", config.storage().logRetention().snapshotCount())
+                .addKeyValue(
+                        "snapshot-catchup-entries",
+                        config.storage().logRetention().catchupEntries())
+                .addKeyValue("quota-backend-bytes", config.storage().quota().backendBytes())
+                .addKeyValue("disk-reserve-bytes", config.storage().quota().diskReserveBytes())
                 .addKeyValue("initial-advertise-peer-urls", texts(config.urls().advertisedPeers()))
                 .addKeyValue("listen-peer-urls", texts(config.urls().peers()))
                 .addKeyValue("advertise-client-urls", texts(config.urls().advertisedClients()))

@@ -71,8 +71,8 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
 
     /** Spec OP-114. */
     private void checkNames(X509Certificate certificate) throws CertificateException {
-        var commonNames = settings.allowedCommonNames();
-        var hostnames = settings.allowedHostnames();
+        var commonNames = settings.trust().allowedCommonNames();
+        var hostnames = settings.trust().allowedHostnames();
         if (commonNames.isEmpty() && hostnames.isEmpty()) return;
         var names = CertificateNames.of(certificate);
         boolean allowed =

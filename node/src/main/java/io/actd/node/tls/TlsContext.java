@@ -76,14 +76,14 @@ public final class TlsContext {
 
     private TlsContext(TlsSettings settings) throws TlsException {
         this.settings = settings;
-        this.trustedCa = settings.trustedCa().isPresent()
-                ? PemFiles.certificates(settings.trustedCa().get())
+        this.trustedCa = settings.trust().trustedCa().isPresent()
+                ? PemFiles.certificates(settings.trust().trustedCa().get())
                 : List.of();
         this.watched = Stream.concat(
                         Stream.of(settings.certificate(), settings.outgoing())
                                 .flatMap(Optional::stream)
                                 .flatMap(files -> Stream.of(files.certificate(), files.key())),
-                        settings.crl().stream())
+                        settings.trust().crl().stream())
                 .toList();
         this.loaded =
                 load(FileStamp.of(watched), keys(settings.certificate()), keys(settings.outgoing()), revocations());
@@ -103,7 +103,9 @@ public final class TlsContext {
     }
 
     private @Nullable X509CRL revocations() throws TlsException {
-        return settings.crl().isPresent() ? PemFiles.revocations(settings.crl().get()) : null;
+        return settings.trust().crl().isPresent()
+                ? PemFiles.revocations(settings.trust().crl().get())
+                : null;
     }
 
     private Loaded load(
@@ -277,6 +279,7 @@ public final class TlsContext {
 
     /** Returns whether clients must present a certificate. A trusted CA file implies that (spec OP-110). */
     public boolean requiresClientCertificates() {
-        return settings.requireClientCert() || settings.trustedCa().isPresent();
+        return settings.trust().requireClientCert()
+                || settings.trust().trustedCa().isPresent();
     }
 }

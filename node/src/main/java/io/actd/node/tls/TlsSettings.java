@@ -14,13 +14,25 @@ import java.util.Optional;
 public record TlsSettings(
         Optional<KeyFiles> certificate,
         Optional<KeyFiles> outgoing,
-        Optional<Path> trustedCa,
-        boolean requireClientCert,
-        Optional<Path> crl,
-        List<String> allowedCommonNames,
-        List<String> allowedHostnames,
+        Trust trust,
         boolean selfSigned,
         Protocol protocol) {
+    /**
+     * Which certificates of the remote side are accepted.
+     *
+     * @param trustedCa the CA certificates; empty for the JVM's trust store
+     * @param requireClientCert whether the connecting side must present a certificate (spec OP-110)
+     * @param crl the revocation list, DER (spec OP-115)
+     * @param allowedCommonNames empty for any (spec OP-114)
+     * @param allowedHostnames empty for any (spec OP-114)
+     */
+    public record Trust(
+            Optional<Path> trustedCa,
+            boolean requireClientCert,
+            Optional<Path> crl,
+            List<String> allowedCommonNames,
+            List<String> allowedHostnames) {}
+
     /** Two PEM files: a certificate with its chain, and its private key. */
     public record KeyFiles(Path certificate, Path key) {}
 
@@ -34,15 +46,6 @@ public record TlsSettings(
 
     /** Returns a copy with this certificate. */
     public TlsSettings with(KeyFiles own) {
-        return new TlsSettings(
-                Optional.of(own),
-                outgoing,
-                trustedCa,
-                requireClientCert,
-                crl,
-                allowedCommonNames,
-                allowedHostnames,
-                selfSigned,
-                protocol);
+        return new TlsSettings(Optional.of(own), outgoing, trust, selfSigned, protocol);
     }
 }

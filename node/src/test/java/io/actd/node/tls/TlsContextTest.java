@@ -53,11 +53,8 @@ class TlsContextTest {
         return new TlsSettings(
                 files(name),
                 Optional.empty(),
-                Optional.of(directory.resolve("ca.crt")),
-                false,
-                Optional.empty(),
-                List.of(),
-                List.of(),
+                new TlsSettings.Trust(
+                        Optional.of(directory.resolve("ca.crt")), false, Optional.empty(), List.of(), List.of()),
                 false,
                 ANY);
     }
@@ -67,11 +64,7 @@ class TlsContextTest {
         return new TlsSettings(
                 all.certificate(),
                 all.outgoing(),
-                all.trustedCa(),
-                true,
-                all.crl(),
-                commonNames,
-                hostnames,
+                new TlsSettings.Trust(all.trust().trustedCa(), true, all.trust().crl(), commonNames, hostnames),
                 false,
                 ANY);
     }
@@ -129,11 +122,8 @@ class TlsContextTest {
         var server = TlsContext.open(new TlsSettings(
                 all.certificate(),
                 all.outgoing(),
-                all.trustedCa(),
-                true,
-                Optional.of(directory.resolve("crl.der")),
-                List.of(),
-                List.of(),
+                new TlsSettings.Trust(
+                        all.trust().trustedCa(), true, Optional.of(directory.resolve("crl.der")), List.of(), List.of()),
                 false,
                 ANY));
         var client = TlsContext.open(settings("client"));
@@ -213,11 +203,7 @@ class TlsContextTest {
         var server = TlsContext.open(new TlsSettings(
                 all.certificate(),
                 all.outgoing(),
-                all.trustedCa(),
-                true,
-                all.crl(),
-                List.of(),
-                List.of(),
+                new TlsSettings.Trust(all.trust().trustedCa(), true, all.trust().crl(), List.of(), List.of()),
                 false,
                 protocol));
         var client = TlsContext.open(settings("client")).client("127.0.0.1", 1);
@@ -237,11 +223,7 @@ class TlsContextTest {
         var settings = new TlsSettings(
                 Optional.of(made),
                 Optional.empty(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                List.of(),
-                List.of(),
+                new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of()),
                 true,
                 ANY);
         var context = TlsContext.open(settings);

@@ -1,6 +1,8 @@
 package io.actd.node.config;
 
+import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
+import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
 import java.nio.file.Path;
@@ -8,21 +10,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the TLS flags (spec operations.md §12). */
-final class TlsFlags {
+/** Reads the flags for TLS (spec operations.md §12), authentication and auditing. */
+final class SecurityFlags {
     private final FlagValues settings;
 
-    private TlsFlags(FlagValues settings) {
+    private SecurityFlags(FlagValues settings) {
         this.settings = settings;
     }
 
-    static NodeConfig.Security read(FlagValues settings) {
-        var flags = new TlsFlags(settings);
+    static NodeConfig.Security read(FlagValues settings) throws ConfigException {
+        var flags = new SecurityFlags(settings);
         return new NodeConfig.Security(
                 flags.clients(),
                 flags.peers(),
                 Math.clamp(settings.number("self-signed-cert-validity"), 1, 1000),
-                settings.bool("peer-skip-client-san-verification"));
+                settings.bool("peer-skip-client-san-verification"),
+                AuthSettings.of(settings),
+                AuditSettings.from(settings));
     }
 
     private TlsSettings clients() {
@@ -30,11 +34,12 @@ final class TlsFlags {
         return new TlsSettings(
                 certificate,
                 Optional.empty(),
-                path("trusted-ca-file"),
-                settings.bool("client-cert-auth"),
-                path("client-crl-file"),
-                List.of(),
-                settings.list("client-cert-allowed-hostname"),
+                new TlsSettings.Trust(
+                        path("trusted-ca-file"),
+                        settings.bool("client-cert-auth"),
+                        path("client-crl-file"),
+                        List.of(),
+                        settings.list("client-cert-allowed-hostname")),
                 settings.bool("auto-tls") && certificate.isEmpty(),
                 protocol());
     }
@@ -44,11 +49,12 @@ final class TlsFlags {
         return new TlsSettings(
                 certificate,
                 keyFiles("peer-client-cert-file", "peer-client-key-file"),
-                path("peer-trusted-ca-file"),
-                settings.bool("peer-client-cert-auth"),
-                path("peer-crl-file"),
-                settings.list("peer-cert-allowed-cn"),
-                settings.list("peer-cert-allowed-hostname"),
+                new TlsSettings.Trust(
+                        path("peer-trusted-ca-file"),
+                        settings.bool("peer-client-cert-auth"),
+                        path("peer-crl-file"),
+                        settings.list("peer-cert-allowed-cn"),
+                        settings.list("peer-cert-allowed-hostname")),
                 settings.bool("peer-auto-tls") && certificate.isEmpty(),
                 protocol());
     }

@@ -1,0 +1,176 @@
+package io.actd.node.config;
+
+import io.actd.actors.corruption.CorruptionCheckSettings;
+import io.actd.actors.member.MemberConfig.Reconfiguration;
+import io.actd.node.config.NodeConfig.Api;
+import io.actd.node.config.NodeConfig.Bootstrap;
+import io.actd.node.config.NodeConfig.Compaction;
+import io.actd.node.config.NodeConfig.Http;
+import io.actd.node.config.NodeConfig.KeepAlive;
+import io.actd.node.config.NodeConfig.Limits;
+import io.actd.node.config.NodeConfig.LogRetention;
+import io.actd.node.config.NodeConfig.Observability;
+import io.actd.node.config.NodeConfig.Quota;
+import io.actd.node.config.NodeConfig.Raft;
+import io.actd.node.config.NodeConfig.Storage;
+import io.actd.node.config.NodeConfig.Urls;
+import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.FeatureGate;
+import io.actd.node.flag.FlagValues;
+import io.actd.node.flag.Url;
+import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.wal.Wal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Converts validated flag values to a {@link NodeConfig}, and substitutes the defaults that etcd uses for 0. */
+final class NodeConfigReader {
+    private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
+    private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1000;
+    private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
+    private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
+
+    private final FlagValues flags;
+
+    NodeConfigReader(FlagValues flags) {
+        this.flags = flags;
+    }
+
+    NodeConfig read() throws ConfigException {
+        var name = flags.text("name");
+        var storage = storage(name);
+        return new NodeConfig(
+                name,
+                urls(),
+                bootstrap(name, storage.walDir()),
+                raft(),
+                storage,
+                api(),
+                SecurityFlags.read(flags),
+                observability(),
+                flags.gates());
+    }
+
+    private Urls urls() {
+        return new Urls(
+                flags.urls("listen-peer-urls"),
+                flags.urls("listen-client-urls"),
+                flags.urls("listen-client-http-urls"),
+                flags.urls("listen-metrics-urls"),
+                flags.urls("listen-management-urls"),
+                flags.urls("initial-advertise-peer-urls"),
+                flags.urls("advertise-client-urls"));
+    }
+
+    private Raft raft() {
+        return new Raft(
+                Duration.ofMillis(flags.number("heartbeat-interval")),
+                Duration.ofMillis(flags.number("election-timeout")),
+                flags.bool("pre-vote"),
+                flags.bool("initial-election-tick-advance"),
+                new Reconfiguration(flags.bool("strict-reconfig-check"), clamp(flags.number("max-learners"))));
+    }
+
+    private Storage storage(String name) {
+        var dataDir = Path.of(flags.optional("data-dir").orElse(name + ".etcd"));
+        var walDir = flags.optional("wal-dir")
+                .map(Path::of)
+                .orElse(dataDir.resolve("member").resolve("wal"));
+        var backend = Optional.of(flags.text("backend"))
+                .filter(engine -> !engine.equals("auto"))
+                .map(engine -> StorageEngine.valueOf(engine.toUpperCase(Locale.ROOT)));
+        var logRetention = new LogRetention(
+                flags.number("snapshot-count"),
+                flags.number("snapshot-catchup-entries"),
+                clamp(flags.number("max-wals")));
+        return new Storage(dataDir, walDir, backend, logRetention, quota(), compaction(), corruptionChecks());
+    }
+
+    private Quota quota() {
+        long bytes = flags.number("quota-backend-bytes");
+        return new Quota(bytes == 0 ? DEFAULT_QUOTA_BYTES : Math.max(bytes, -1), flags.number("disk-reserve-bytes"));
+    }
+
+    private Compaction compaction() {
+        long batchLimit = flags.number("compaction-batch-limit");
+        return new Compaction(
+                batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit),
+                orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE),
+                CompactionRetention.of(flags));
+    }
+
+    private CorruptionCheckSettings corruptionChecks() {
+        var gates = flags.gates();
+        return new CorruptionCheckSettings(
+                gates.getOrDefault(FeatureGate.InitialCorruptCheck, false),
+                flags.duration("corrupt-check-time"),
+                gates.getOrDefault(FeatureGate.CompactHashCheck, false)
+                        ? flags.duration("compact-hash-check-time")
+                        : Duration.ZERO);
+    }
+
+    private Api api() {
+        var limits = new Limits(
+                clamp(flags.number("max-txn-ops")),
+                clamp(flags.number("max-request-bytes")),
+                clamp(flags.number("max-concurrent-streams")),
+                clamp(flags.number("max-connections-per-address")));
+        return new Api(
+                limits,
+                new KeepAlive(flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout")),
+                new Http(
+                        flags.bool("enable-grpc-gateway"),
+                        Set.copyOf(flags.list("cors")),
+                        Set.copyOf(flags.list("host-whitelist"))),
+                orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),
+                flags.bool("learner-linearizable-reads"));
+    }
+
+    private Observability observability() {
+        return new Observability(
+                flags.duration("warning-apply-duration"),
+                flags.duration("warning-unary-request-duration"),
+                TracingFlags.of(flags),
+                flags.text("metrics").equals("extensive"));
+    }
+
+    /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
+    private Bootstrap bootstrap(String name, Path walDir) throws ConfigException {
+        var discovery = DiscoveryFlags.of(flags);
+        return new Bootstrap(
+                initialMembers(name, walDir),
+                flags.text(discovery.isPresent() ? "discovery-token" : "initial-cluster-token"),
+                flags.text("initial-cluster-state").equals("existing"),
+                flags.bool("force-new-cluster"),
+                flags.bool("replace-lost-disks"),
+                discovery);
+    }
+
+    private Map<String, List<Url>> initialMembers(String name, Path walDir) throws ConfigException {
+        if (flags.isSet("initial-cluster")) return flags.urlMap("initial-cluster");
+        var own = flags.urls("initial-advertise-peer-urls");
+        var domain = flags.text("discovery-srv");
+        // A member that has a WAL restarts without DNS.
+        if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
+        return SrvRecords.initialMembers(
+                System.getProperty("java.naming.provider.url", "dns:"),
+                domain,
+                flags.text("discovery-srv-name"),
+                name,
+                own);
+    }
+
+    private static Duration orDefault(Duration given, Duration defaultValue) {
+        return given.isZero() || given.isNegative() ? defaultValue : given;
+    }
+
+    private static int clamp(long value) {
+        return Math.clamp(value, 0, Integer.MAX_VALUE);
+    }
+}

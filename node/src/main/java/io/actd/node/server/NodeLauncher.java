@@ -1,0 +1,125 @@
+package io.actd.node.server;
+
+import io.actd.node.config.InitialCluster;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.discovery.Discovery;
+import io.actd.node.discovery.DiscoveryException;
+import io.actd.node.flag.ConfigException;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.wal.WalMetadata;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides from the data directory how a member starts: with its WAL, as a new member, or by rejoining its cluster with
+ * an empty disk. Checks ports and files, then starts a {@link Node}, and tries again if the first attempt shows that the
+ * member has to rejoin.
+ */
+record NodeLauncher(Failpoints failpoints, HostProcess host) {
+    private static final Logger log = LoggerFactory.getLogger(NodeLauncher.class);
+
+    /** See {@link Node#start}. */
+    Node launch(NodeConfig config) throws StartupException {
+        var existing = supersededMarker(config);
+        if (existing.isPresent()) {
+            return attempt(DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get()), true);
+        }
+        try {
+            return attempt(config, false);
+        } catch (StartupException e) {
+            if (supersededMarker(config).isPresent()) return launch(config);
+            if (!e.isLogRollback() || config.bootstrap().forceNew() || !hasPeers(config)) throw e;
+            if (!config.bootstrap().replaceLostDisks()) {
+                throw new StartupException(
+                        e.getMessage() + "; the others have its data: move " + config.dataDir()
+                                + " aside and start this member again",
+                        e);
+            }
+            log.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("this member's disk has lost data; rejoining the cluster with an empty disk");
+            return attempt(config, true);
+        }
+    }
+
+    /** Starts a node, or releases everything and throws. With {@code rejoin}, ignores the data on disk. */
+    private Node attempt(NodeConfig config, boolean rejoin) throws StartupException {
+        var shutdownThread = new ShutdownThread();
+        try {
+            return attempt(config, rejoin, shutdownThread);
+        } catch (Throwable failure) {
+            shutdownThread.close().join();
+            throw failure;
+        }
+    }
+
+    private Node attempt(NodeConfig given, boolean rejoin, ShutdownThread shutdownThread) throws StartupException {
+        checkPorts(given.urls());
+        DataDir.prepare(given.dataDir());
+        DataDir.claim(given.dataDir(), shutdownThread);
+        Optional<WalMetadata> wal =
+                rejoin ? Optional.empty() : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
+        if (wal.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
+        var config = wal.isPresent() ? given : withDiscoveredMembers(given);
+        var security = Security.open(config);
+        security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
+        // A member that has a WAL ignores the bootstrap flags (spec OP-32).
+        StartMode mode = wal.isPresent()
+                ? new StartMode.Restart(wal.get())
+                : new StartMode.Fresh(initialCluster(config), rejoin);
+        var node = new Node(config, security, failpoints, host, shutdownThread);
+        node.startUp(mode, () -> launch(given));
+        return node;
+    }
+
+    private static Optional<MarkerFile.Members> supersededMarker(NodeConfig config) {
+        return config.bootstrap().forceNew()
+                ? Optional.empty()
+                : MarkerFile.SUPERSEDED.read(new SystemDisk(), config.dataDir());
+    }
+
+    private static boolean hasPeers(NodeConfig config) {
+        try {
+            return !InitialCluster.of(withDiscoveredMembers(config)).peerUrls().isEmpty();
+        } catch (ConfigException | StartupException e) {
+            return false; // the bootstrap flags are validated only on the first start
+        }
+    }
+
+    /** Adds the initial members from the discovery service, if one is configured. Blocks until all have registered. */
+    private static NodeConfig withDiscoveredMembers(NodeConfig config) throws StartupException {
+        var flags = config.bootstrap().discovery();
+        if (flags.isEmpty()) return config;
+        try {
+            return config.withInitialMembers(Discovery.initialMembers(
+                    flags.get(), config.name(), config.urls().advertisedPeers()));
+        } catch (DiscoveryException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static void checkPorts(NodeConfig.Urls places) throws StartupException {
+        log.atInfo()
+                .addKeyValue("listen-peer-urls", StartupLog.texts(places.peers()))
+                .log("configuring peer listeners");
+        PortCheck.check(places.peers());
+        log.atInfo()
+                .addKeyValue("listen-client-urls", StartupLog.texts(places.clients()))
+                .log("configuring client listeners");
+        PortCheck.check(places.clients());
+        PortCheck.check(places.http());
+        PortCheck.check(places.metrics());
+        PortCheck.check(places.management());
+    }
+
+    private static InitialCluster initialCluster(NodeConfig config) throws StartupException {
+        try {
+            return InitialCluster.of(config);
+        } catch (ConfigException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}
