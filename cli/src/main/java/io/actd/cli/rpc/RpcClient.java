@@ -48,11 +48,6 @@ public final class RpcClient implements AutoCloseable {
             Collections.rotate(others, -1);
             return new Settings(others, tls, dialTimeout, callTimeout, user, password, token);
         }
-
-        /** Returns a copy with another call timeout. */
-        public Settings withCallTimeout(Duration timeout) {
-            return new Settings(endpoints, tls, dialTimeout, timeout, user, password, token);
-        }
     }
 
     private final Settings settings;

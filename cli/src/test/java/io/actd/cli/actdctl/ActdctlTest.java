@@ -87,10 +87,10 @@ class ActdctlTest {
 
     @Test
     void history_listsAllVersions() {
-        for (var value : List.of("one", "two", "three")) tool.run("put", "told", value);
+        for (var value : List.of("one", "two", "three")) tool.run("put", "versioned", value);
         assertEquals(
                 "version 3\nthree\nversion 2\ntwo\nversion 1\none\n",
-                tool.run("history", "told").out().replaceAll("revision [0-9]+, ", ""));
+                tool.run("history", "versioned").out().replaceAll("revision [0-9]+, ", ""));
     }
 
     @Test

@@ -182,8 +182,8 @@ class BackupTest {
         awaitSaved(last);
         stopBackup();
 
-        assertTrue(
-                actdutl("backup", "verify", backup()).startsWith("0 " + backup() + " is valid: 1 snapshots, 1 files"));
+        assertTrue(actdutl("backup", "verify", backup())
+                .startsWith("0 " + backup() + " is valid: 1 snapshots, 1 change files"));
         assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
         var between = PointInTime.text(sawMiddle.plusSeconds(1));
         assertEquals(

@@ -99,8 +99,8 @@ class ChangeFileTest {
         var whole = Files.readAllBytes(path);
         for (int at = 0; at < whole.length; at++) {
             Files.write(path, Arrays.copyOf(whole, at));
-            var cut = assertThrows(IOException.class, this::lastRevision);
-            assertTrue(String.valueOf(cut.getMessage()).startsWith(path + " is "), cut.getMessage());
+            var truncated = assertThrows(IOException.class, this::lastRevision);
+            assertTrue(String.valueOf(truncated.getMessage()).startsWith(path + " is "), truncated.getMessage());
             var changed = whole.clone();
             changed[at] ^= 1;
             Files.write(path, changed);

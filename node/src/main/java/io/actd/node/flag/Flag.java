@@ -1,7 +1,5 @@
 package io.actd.node.flag;
 
-import java.util.Locale;
-
 /**
  * One line of {@code flags.table}.
  *
@@ -14,10 +12,5 @@ public record Flag(String name, FlagType type, String defaultValue, Support supp
         WORKS,
         IGNORED,
         REJECTED
-    }
-
-    /** The environment variable that sets this flag (spec OP-4). */
-    public String variable() {
-        return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 }

@@ -34,7 +34,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
             if (!e.isLogRollback() || config.bootstrap().forceNew() || !hasPeers(config)) throw e;
             if (!config.bootstrap().replaceLostDisks()) {
                 throw new StartupException(
-                        e.getMessage() + "; the others have its data: move " + config.dataDir()
+                        e.getMessage() + "; its peers have the data: move " + config.dataDir()
                                 + " aside and start this member again",
                         e);
             }

@@ -149,7 +149,7 @@ class DiscoveryTest {
             admin.getAuthClient().userAdd(root, bytes("secret")).get();
             admin.getAuthClient().userGrantRole(root, root).get();
             admin.getAuthClient().authEnable().get();
-            var flags = flags("founder", "one");
+            var flags = flags("member", "one");
             flags.putAll(Map.of(
                     "discovery-endpoints",
                     secure.clientUrls().getLast(),

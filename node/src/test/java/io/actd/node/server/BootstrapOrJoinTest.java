@@ -120,8 +120,8 @@ class BootstrapOrJoinTest {
                             ClusterDirectoryClient.responder(kit.spawn(directory), kit.system()));
         }
 
-        void respond(DescribeResponse answer) {
-            if (!response.complete(answer)) response = CompletableFuture.completedFuture(answer);
+        void respond(DescribeResponse next) {
+            if (!response.complete(next)) response = CompletableFuture.completedFuture(next);
         }
 
         /** Blocks until the joining member has polled this peer several more times. */

@@ -36,7 +36,7 @@ class PeerTlsTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(PeerConfig.withoutCluster().withFallback(ConfigFactory.load()));
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final ClusterAnswer ANSWER =
+    private static final ClusterAnswer RESPONSE =
             ClusterAnswer.newBuilder().setClusterId(7).build();
 
     @TempDir
@@ -66,11 +66,11 @@ class PeerTlsTest {
     private void assertAccepted(boolean accepted, String listenUrl, String url, String version) throws Exception {
         try (var server = network("server", version);
                 var client = network("client", version)) {
-            server.listen(List.of(listenUrl), KIT.system(), request -> CompletableFuture.completedFuture(ANSWER));
+            server.listen(List.of(listenUrl), KIT.system(), request -> CompletableFuture.completedFuture(RESPONSE));
             Supplier<ClusterAnswer> ask = () -> client.ask(url, ClusterQuestion.getDefaultInstance(), TIMEOUT, () -> {})
                     .join();
             // The first handshake of a JVM may time out on a busy host.
-            if (accepted) assertEquals(ANSWER, KIT.createTestProbe().awaitAssert(TIMEOUT, ask::get));
+            if (accepted) assertEquals(RESPONSE, KIT.createTestProbe().awaitAssert(TIMEOUT, ask::get));
             else assertThrows(CompletionException.class, ask::get);
         }
     }
