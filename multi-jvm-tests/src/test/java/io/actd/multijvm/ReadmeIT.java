@@ -3,7 +3,7 @@ package io.actd.multijvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.testkit.LogLines;
@@ -41,13 +41,7 @@ class ReadmeIT {
 
     @BeforeEach
     void startShell() throws IOException {
-        for (int port : new int[] {2379, 2380, 2381, 2382, 22379, 22380, 32379, 32380}) {
-            try {
-                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-            } catch (IOException inUse) {
-                abort("the README's port " + port + " is in use");
-            }
-        }
+        assumeTrue(portsAreFree(), "a default port that the README uses is in use");
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         shell = new ProcessBuilder("sh")
                 .directory(directory.toFile())
@@ -60,10 +54,8 @@ class ReadmeIT {
     @AfterEach
     void stopProcesses() throws IOException {
         if (shell == null) return;
-        List<ProcessHandle> processes = shell.descendants().toList();
-        processes.forEach(ProcessHandle::destroyForcibly);
-        Await.until(
-                "all processes have exited", TIMEOUT, () -> processes.stream().noneMatch(ReadmeIT::isRunning));
+        shell.descendants().toList().forEach(ProcessHandle::destroyForcibly);
+        Await.until("all members have exited", TIMEOUT, ReadmeIT::portsAreFree);
         shell.destroyForcibly();
         Files.delete(directory.resolve("bin"));
     }
@@ -117,8 +109,14 @@ class ReadmeIT {
         return printed.toString();
     }
 
-    /** A killed orphan remains a zombie, which has no command, until init reaps it. */
-    private static boolean isRunning(ProcessHandle process) {
-        return process.info().command().isPresent();
+    private static boolean portsAreFree() {
+        try {
+            for (int port : new int[] {2379, 2380, 2381, 2382, 22379, 22380, 32379, 32380}) {
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            }
+            return true;
+        } catch (IOException inUse) {
+            return false;
+        }
     }
 }
