@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Lets members without a log found one cluster, and only one (ADR 8). Each member asks all others for their disks, proposes
- * the set of these disks, and founds the cluster when all others hold the same set.
+ * Ensures that members without a WAL bootstrap exactly one cluster (ADR 8). Each member asks its peers for their disk
+ * IDs, proposes that set of disks, and bootstraps once every peer proposes the same set.
  *
- * <p>Two members can not found clusters with different sets. Each would need the other to confirm its set, but a member
- * confirms only the set that it proposes at that moment, and a founder never changes its proposal.
+ * <p>Two members cannot bootstrap with different sets. Each would need the other to confirm its set, but a member
+ * confirms only its current proposal, and a member that has bootstrapped never changes its proposal.
  *
- * <p>All members are needed: otherwise two members whose disks were lost could found a second cluster while the third is away.
- * Only the identity of the disk has to be durable. Thread-safe.
+ * <p>All initial members must take part: otherwise two members that lost their disks could bootstrap a second cluster
+ * while the third is down. Only the disk ID has to be durable. Thread-safe.
  */
 public final class BootstrapProtocol {
     private final long clusterId;
@@ -28,7 +28,11 @@ public final class BootstrapProtocol {
     private Map<Long, Long> proposal = Map.of();
     private int round;
 
-    /** @param members ids of all founders, this one included */
+    /**
+     * Starts the protocol for member {@code self}, whose disk has the ID {@code disk}.
+     *
+     * @param members IDs of all initial members, including this one
+     */
     public BootstrapProtocol(long clusterId, long self, long disk, Set<Long> members) {
         this.clusterId = clusterId;
         this.self = self;
@@ -38,20 +42,20 @@ public final class BootstrapProtocol {
         propose();
     }
 
-    /** The answer to the other founders. */
+    /** Returns this member's response to the other initial members. */
     public synchronized Bootstrapping response() {
         return new Bootstrapping(clusterId, self, disk, proposal);
     }
 
     /**
-     * The number of the present proposal. Keep it with each question: an answer counts only for the proposal that was valid
-     * when the question was asked.
+     * Returns the number of the current proposal. Store it with each request: a response counts only for the proposal
+     * that was current when the request was sent.
      */
     public synchronized int round() {
         return round;
     }
 
-    /** Another member answered a question of this round. */
+    /** Handles a peer's response. Ignores it if it belongs to an earlier round or another cluster. */
     public synchronized void onResponse(int requestRound, Bootstrapping other) {
         if (isBootstrapped() || requestRound != round) return;
         if (other.clusterId() != clusterId || !members.contains(other.memberId())) return;
@@ -60,7 +64,7 @@ public final class BootstrapProtocol {
         else if (proposal.equals(other.proposal())) confirmedBy.add(other.memberId());
     }
 
-    /** Another member has founded the cluster, durably, with these disks. */
+    /** Handles the news that a peer has durably bootstrapped the cluster with these disks, by member ID. */
     public synchronized void onPeerBootstrapped(Map<Long, Long> initialMembers) {
         if (!proposal.isEmpty() && proposal.equals(initialMembers)) confirmedBy.addAll(members);
     }
@@ -73,18 +77,23 @@ public final class BootstrapProtocol {
         round++;
     }
 
-    /** True once all founders hold the same proposal, and from then on. */
+    /** Returns true once all initial members have confirmed the same proposal. Never reverts to false. */
     public synchronized boolean isBootstrapped() {
         return confirmedBy.equals(members);
     }
 
-    /** The history of the new cluster. */
+    /**
+     * Returns the incarnation of the new cluster.
+     *
+     * @param nowMillis epoch time at which the incarnation starts
+     * @throws IllegalStateException unless {@link #isBootstrapped}
+     */
     public synchronized Incarnation incarnation(long nowMillis) {
-        if (!isBootstrapped()) throw new IllegalStateException("not founded yet");
+        if (!isBootstrapped()) throw new IllegalStateException("the cluster is not bootstrapped yet");
         return Incarnation.bootstrapped(proposal, nowMillis);
     }
 
-    /** The founders that have not answered yet. */
+    /** Returns the IDs of the initial members that have not responded yet. */
     public synchronized SortedSet<Long> missing() {
         var missing = new TreeSet<>(members);
         missing.removeAll(disks.keySet());

@@ -10,21 +10,21 @@ import java.util.stream.Collectors;
 /**
  * A cluster as one of its members describes it.
  *
- * @param version the cluster's version, as {@code ServerVersion} writes it; empty while undecided
- * @param members ascending by id, learners included
- * @param disks the known disks by member id; 0 for a member that waits for its first disk
+ * @param version the cluster version in {@code ServerVersion} format; empty while undecided
+ * @param members sorted by ID, including learners
+ * @param disks the known disk IDs by member ID; 0 for a member that has not registered its first disk
  */
 public record ClusterDescription(
         long id, String version, List<Member> members, Incarnation incarnation, Map<Long, Long> disks) {
-    /** How a disk without a log relates to a member of this cluster. */
+    /** How a disk without a WAL relates to a member of this cluster. */
     public enum DiskStatus {
-        /** The member began with this disk, or is to begin with it. */
+        /** This disk is the one registered for the member. */
         REGISTERED,
-        /** The member has never had a disk, as far as is known. */
+        /** As far as is known, the member has never had a disk. */
         FIRST,
-        /** The member has never had a disk, and the cluster must be told of this one before the member begins. */
+        /** The member has never had a disk, and must register this one before it starts. */
         AWAITING_REGISTRATION,
-        /** The member had another disk, and with that disk made promises that this one does not know. */
+        /** The member had another disk, which holds votes and acknowledgements that this one lacks. */
         MISMATCH
     }
 
@@ -33,17 +33,17 @@ public record ClusterDescription(
         disks = Map.copyOf(disks);
     }
 
-    /** A description by a member that tells nothing about disks. */
+    /** Creates a description from a member that reports neither disks nor an incarnation. */
     public ClusterDescription(long id, String version, List<Member> members) {
         this(id, version, members, Incarnation.UNKNOWN, Map.of());
     }
 
-    /** The id of its history, which is the cluster id if the describing member does not tell it. */
+    /** Returns the incarnation ID, or the cluster ID if the describing member reports none. */
     public long incarnationId() {
         return incarnation.id() == 0 ? id : incarnation.id();
     }
 
-    /** Relates a disk to a member. A member with client URLs has served clients, so a new disk is not its first one. */
+    /** Classifies a disk for a member. A member with client URLs has served clients, so a new disk is not its first. */
     public DiskStatus diskStatus(Member member, long disk) {
         var known = disks.get(member.getID());
         if (known != null && known == 0) return DiskStatus.AWAITING_REGISTRATION;
@@ -51,7 +51,7 @@ public record ClusterDescription(
         return member.getClientURLsCount() > 0 ? DiskStatus.MISMATCH : DiskStatus.FIRST;
     }
 
-    /** The text that etcd shows when it refuses a member that does not fit. */
+    /** Returns the text that etcd prints when it rejects a member that does not match the cluster. */
     @Override
     public String toString() {
         return "{ClusterID:" + MemberIds.hex(id) + " Members:["

@@ -17,12 +17,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the members of the cluster to any process that asks, from applied state, as etcd does at {@code /members} on its peer
- * port (spec operations.md). A member that needs others before it can serve clients answers, too: it may need the very process that
- * asks.
+ * Describes the cluster's membership to any process, from applied state, as etcd does at {@code /members} on its peer
+ * port (spec operations.md). A member that is still waiting for a quorum responds too, because it may need the
+ * requesting process for that quorum.
  *
- * <p>Sender: the {@link ClusterDirectoryClient} of any process that reaches the peer port, with few questions. Holds no state. If it
- * fails it is not restarted, and later questions get no answer.
+ * <p>Sender: the {@link ClusterDirectoryClient} of any process that reaches the peer port; requests are rare. The actor
+ * is stateless. It is not restarted after a failure, and later requests then get no response.
  */
 public final class ClusterDirectory {
     /** The name of this actor below {@code /system}. */
@@ -31,9 +31,11 @@ public final class ClusterDirectory {
     private ClusterDirectory() {}
 
     /**
-     * @param bootstrapping gives the answer until there is a member
-     * @param opened gives the member to describe, null until its state is loaded
-     * @param ready gives the same member, null until it serves clients
+     * Creates the behavior.
+     *
+     * @param bootstrapping supplies the response until the member's state is loaded
+     * @param opened supplies the member, or null until its state is loaded
+     * @param ready supplies the same member, or null until it serves clients
      */
     public static Behavior<DescribeRequest> create(
             Supplier<DescribeResponse> bootstrapping,
@@ -57,12 +59,12 @@ public final class ClusterDirectory {
     }
 
     /**
-     * The answer at the moment.
+     * Builds the response from the member's current state.
      *
-     * @param opened the member, null until its state is loaded
-     * @param ready the same member, null until it serves clients
-     * @param subjectId id of the member the question is about, 0 if unknown
-     * @param replacement the disk that is to take its place, 0 for none
+     * @param opened the member; null until its state is loaded
+     * @param ready the same member; null until it serves clients
+     * @param subjectId ID of the member that the request is about; 0 if unknown
+     * @param replacement ID of the disk that is to replace that member's disk; 0 for none
      * @param uptimeSeconds how long this member has been running
      */
     public static DescribeResponse response(
@@ -104,14 +106,15 @@ public final class ClusterDirectory {
     }
 
     /**
-     * Proposes to give the place of a member to a disk without a log. This is possible if that member waits for its first
-     * disk, or if its disk counts as lost because the member is not connected. The process that wants the place asks again
-     * until it has it.
+     * Proposes to register a disk without a WAL for a member. This is possible if the member awaits its first disk, or
+     * if it is not connected and its disk therefore counts as lost. The requesting process retries until its disk is
+     * registered.
      */
     public static void registerDisk(MemberApi member, long memberId, long disk) {
         if (!member.status().hasLeader()) return; // without a leader the proposal would only wait
         var known = member.state().members().disks().get(memberId);
-        if (known != null && known == disk) return; // it has the place, but asked before it knew
+        if (known != null && known == disk)
+            return; // already registered; the request was sent before the process learned that
         if (known != null && known == 0) member.changeMembers(new MemberChange.Bind(memberId, disk), outcome -> {});
         else replace(member, memberId, disk);
     }
@@ -119,12 +122,12 @@ public final class ClusterDirectory {
     private static void replace(MemberApi member, long lost, long disk) {
         var table = member.state().members();
         var old = table.find(lost);
-        // Founders that told each other their disks can replace one, even before all of them have told their version.
+        // Initial members that exchanged disk IDs support replacement, even before all have reported their version.
         boolean known =
                 !member.disk().incarnation().initialDisks().isEmpty() || table.allows(Feature.LOST_DISKS_REPLACED);
         if (old == null || table.find(disk) != null || !known) return;
         boolean alive = member.memberId() == lost || member.connections().isConnected(lost);
-        // One replacement at a time: a refused proposal would only fill the log.
+        // One replacement at a time: a rejected proposal would only fill the log.
         boolean replacementInProgress =
                 table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
         if (alive || replacementInProgress) return;
@@ -138,8 +141,8 @@ public final class ClusterDirectory {
     }
 
     /**
-     * True if this member can not elect a leader alone, and has applied everything it knows to be committed: a conf change not
-     * applied yet may be the one that the asking process waits for.
+     * Returns true if this member cannot elect a leader alone and has applied everything that it knows to be committed.
+     * An unapplied conf change may be the one that the requesting process waits for.
      */
     private static boolean needsPeers(MemberApi waiting) {
         var voters = waiting.state().membership().voters();

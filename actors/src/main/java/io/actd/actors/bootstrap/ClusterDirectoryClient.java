@@ -10,29 +10,31 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** Asks the {@link ClusterDirectory} of a member at one of its peer URLs. Thread-safe. */
+/** Queries the {@link ClusterDirectory} of a member at one of its peer URLs. Thread-safe. */
 public final class ClusterDirectoryClient {
     private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(10);
 
     private final TcpNetwork network;
 
+    /** Creates a client that opens one connection per request on this network. */
     public ClusterDirectoryClient(TcpNetwork network) {
         this.network = network;
     }
 
     /**
-     * Asks once. Fails if the member cannot be reached or does not respond in time. The result completes on the network's event loop.
+     * Sends one request. The result completes on the network's event loop, and fails if the member is unreachable or
+     * does not respond in time.
      *
-     * @param subjectId id of the member the question is about, 0 if unknown
+     * @param subjectId ID of the member that the request is about; 0 if unknown
      */
     public CompletionStage<DescribeResponse> ask(String url, long subjectId, Duration timeout) {
         return ask(url, subjectId, 0, timeout, () -> {});
     }
 
     /**
-     * As {@link #ask(String, long, Duration)}.
+     * Like {@link #ask(String, long, Duration)}, and also requests the replacement of that member's lost disk.
      *
-     * @param replacement disk that is to replace the lost disk of that member; 0: none
+     * @param replacement ID of the new disk; 0 for none
      * @param onConnected runs when the socket is open
      */
     public CompletionStage<DescribeResponse> ask(
@@ -44,7 +46,7 @@ public final class ClusterDirectoryClient {
         return network.ask(url, request, timeout, onConnected).thenApply(JoinCodec::decode);
     }
 
-    /** The other side, for {@link TcpNetwork#listen}: passes questions to this member's directory. */
+    /** Returns the server side for {@link TcpNetwork#listen}, which forwards requests to this member's directory. */
     public static Function<io.actd.protocol.join.ClusterQuestion, CompletionStage<io.actd.protocol.join.ClusterAnswer>>
             responder(ActorRef<DescribeRequest> directory, ActorSystem<?> system) {
         return request -> AskPattern.<DescribeRequest, DescribeResponse>ask(

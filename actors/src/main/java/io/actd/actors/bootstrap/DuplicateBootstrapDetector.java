@@ -8,21 +8,22 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Decides whether this member has bootstrapped a cluster that exists already (ADR 8). That happens when all members of {@code
- * --initial-cluster} have lost their disks: they do not know the members that were added later, and can not ask them.
+ * Decides whether this member has bootstrapped a cluster that already exists (ADR 8). That happens when all members of
+ * {@code --initial-cluster} have lost their disks: they do not know the members that were added later, and cannot ask
+ * them.
  *
- * @param incarnation this member's history
- * @param disk identity of this member's disk
- * @param voters of this member's cluster, as applied
- * @param peerUrls of this member
- * @param age of this member's history, by this member's clock
+ * @param incarnation this member's cluster incarnation
+ * @param disk ID of this member's disk
+ * @param voters the voters in this member's applied membership
+ * @param peerUrls this member's peer URLs
+ * @param age age of the incarnation, by this member's clock
  */
 public record DuplicateBootstrapDetector(
         long clusterId, Incarnation incarnation, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
     /** Peers that ran during the bootstrap make contact within seconds; the rest of this time allows for a partition. */
     static final Duration RECENT = Duration.ofMinutes(10);
 
-    /** What a response from a member of another history proves. */
+    /** What a response from a member of another incarnation proves. */
     public enum Evidence {
         /** Nothing: this member continues. */
         NONE,
@@ -32,12 +33,14 @@ public record DuplicateBootstrapDetector(
         LIVE_CLUSTER
     }
 
-    /** False if the history began with a restore or with {@code --force-new-cluster}, or if it has gained a voter. */
+    /**
+     * Returns false if the incarnation started with a restore or {@code --force-new-cluster}, or has gained a voter.
+     */
     public boolean isPossible() {
         return !voters.isEmpty() && incarnation.initialDisks().keySet().containsAll(voters);
     }
 
-    /** @param response of a peer that is no member of this member's cluster */
+    /** Evaluates the response of a peer that is not a member of this member's cluster. */
     public Evidence evidence(Described response) {
         var other = response.cluster();
         if (!isPossible() || other.id() != clusterId || other.incarnationId() == incarnation.id()) return Evidence.NONE;
@@ -46,7 +49,7 @@ public record DuplicateBootstrapDetector(
         return response.hasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
     }
 
-    /** A newer history that has only added this member's URLs, where it never ran, has no claim to them. */
+    /** A newer incarnation that merely added this member's URLs, and in which it never ran, has no claim to them. */
     private boolean isPredecessor(Member member, ClusterDescription other) {
         return peerUrls.equals(Set.copyOf(member.getPeerURLsList()))
                 && (other.diskStatus(member, disk) == DiskStatus.MISMATCH

@@ -9,27 +9,29 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Messages between {@link ClusterDirectoryClient} and {@link ClusterDirectory}, encoded by {@link JoinCodec}. */
 public sealed interface JoinMessage {
     /**
-     * @param subjectId id of the member that asks, 0 if it does not know it yet
-     * @param replacement disk without a log that is to take that member's place; 0: none
+     * Requests a description of the cluster.
+     *
+     * @param subjectId ID of the requesting member; 0 if it does not know its ID yet
+     * @param replacement ID of a disk without a WAL that is to replace that member's disk; 0 for none
      */
     record DescribeRequest(long subjectId, long replacement, ActorRef<DescribeResponse> replyTo)
             implements JoinMessage {}
 
-    /** The answer to a {@link DescribeRequest}. */
+    /** The response to a {@link DescribeRequest}. */
     sealed interface DescribeResponse extends JoinMessage {}
 
-    /** The member asked has nothing to tell yet; ask again. */
+    /** The responder has not loaded its state yet; retry. */
     enum NotReady implements DescribeResponse {
         INSTANCE
     }
 
-    /** The member asked has a log of this history, but can not describe its cluster yet; ask again. */
+    /** The responder has a WAL of this incarnation, but cannot describe its cluster yet; retry. */
     record Starting(long clusterId, Incarnation incarnation) implements DescribeResponse {}
 
     /**
-     * The member asked has no log either, and waits for the others to found a cluster.
+     * The responder has no WAL either, and waits for the other initial members to bootstrap the cluster.
      *
-     * @param proposal the disks with which it would found the cluster, by member id; empty until it knows all of them
+     * @param proposal the disk IDs with which it would bootstrap, by member ID; empty until it knows all of them
      */
     record Bootstrapping(long clusterId, long memberId, long disk, Map<Long, Long> proposal)
             implements DescribeResponse {
@@ -39,10 +41,12 @@ public sealed interface JoinMessage {
     }
 
     /**
-     * @param removed whether the member asked about was removed from this cluster, for ever (spec M-8)
-     * @param replacementRemoved whether the disk that is to take its place belonged to a removed member, so that it can not
-     * @param hasLeader whether the member asked knows a leader; false if its version does not tell
-     * @param uptimeSeconds how long the member asked has been running; 0 if its version does not tell
+     * The responder describes its running cluster.
+     *
+     * @param removed whether the member in the request was permanently removed from this cluster (spec M-8)
+     * @param replacementRemoved whether the replacement disk belonged to a removed member, and so cannot be used
+     * @param hasLeader whether the responder knows a leader; false if its version does not report that
+     * @param uptimeSeconds how long the responder has been running; 0 if its version does not report that
      */
     record Described(
             ClusterDescription cluster,
@@ -51,7 +55,7 @@ public sealed interface JoinMessage {
             boolean hasLeader,
             long uptimeSeconds)
             implements DescribeResponse {
-        /** True if the member asked about was removed, and another one has its peer URLs. */
+        /** Returns true if the member in the request was removed and another member has its peer URLs. */
         public boolean isReplaced(Collection<String> peerUrls) {
             var urls = Set.copyOf(peerUrls);
             return removed

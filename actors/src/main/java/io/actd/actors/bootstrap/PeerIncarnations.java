@@ -8,12 +8,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What a member without a log knows about the history of each peer, and whether it may join one of these histories (ADR 8).
+ * Tracks the cluster incarnation of each peer for a member without a WAL, and decides whether the member may join one
+ * of them (ADR 8).
  *
- * <p>The new member can give a history its majority. If it chose the wrong one, such as a backup that was restored onto one member
- * of a running cluster, acknowledged writes would vanish. So it joins only if no responding peer has another history. A history
- * without a leader must meet two more conditions: every peer that accepts connections has responded, and no peer had another
- * history when it last responded. A history with a leader has its majority already, so a hung peer does not block it.
+ * <p>The new member can complete an incarnation's majority. If it chose the wrong one, such as a backup that was
+ * restored onto one member of a running cluster, acknowledged writes would be lost. So it joins only if no responding
+ * peer has another incarnation. An incarnation without a leader must meet two more conditions: every peer that accepts
+ * connections has responded, and no peer had another incarnation when it last responded. An incarnation with a leader
+ * already has its majority, so a hung peer does not block it.
  *
  * <p>Thread-safe.
  */
@@ -28,7 +30,7 @@ public final class PeerIncarnations {
 
     private static final class Peer {
         Status status = Status.PENDING;
-        /** From its last response; 0 if it had none. */
+        /** Incarnation ID in its last response; 0 for none. */
         long incarnation;
 
         String error = "no response yet";
@@ -36,27 +38,35 @@ public final class PeerIncarnations {
 
     private final Map<String, Peer> peers = new TreeMap<>();
 
-    /** @param peerUrls one URL for each other member; the other methods take these */
+    /**
+     * Starts with all peers pending.
+     *
+     * @param peerUrls one URL for each peer; the other methods throw {@link IllegalArgumentException} for any other URL
+     */
     public PeerIncarnations(Collection<String> peerUrls) {
         peerUrls.forEach(url -> peers.put(url, new Peer()));
     }
 
-    /** No connection to the peer could be opened. */
+    /** Records that no connection to the peer could be opened. */
     public synchronized void onUnreachable(String url, String error) {
         recordFailure(url, Status.UNREACHABLE, error);
     }
 
-    /** The peer accepted a connection, and a request is sent now. */
+    /** Records that the peer accepted a connection and that a request is being sent. */
     public synchronized void onConnected(String url) {
         if (peer(url).status == Status.UNREACHABLE) recordFailure(url, Status.PENDING, "no response yet");
     }
 
-    /** The peer accepted a connection, but did not respond in time. */
+    /** Records that the peer accepted a connection but did not respond in time. */
     public synchronized void onTimeout(String url, String error) {
         recordFailure(url, Status.TIMED_OUT, error);
     }
 
-    /** @param incarnation id of the peer's history; 0 if it has no log, or belongs to an unrelated cluster */
+    /**
+     * Records the peer's response.
+     *
+     * @param incarnation the peer's incarnation ID; 0 if it has no WAL or belongs to an unrelated cluster
+     */
     public synchronized void onResponse(String url, long incarnation) {
         peer(url).status = Status.RESPONDED;
         peer(url).incarnation = incarnation;
@@ -73,7 +83,7 @@ public final class PeerIncarnations {
         return peer;
     }
 
-    /** Whether the member may join this history, or ask it for a place, now. */
+    /** Returns whether the member may now join this incarnation, or register its disk there. */
     public synchronized boolean mayJoin(long incarnation, boolean hasLeader) {
         return peers.values().stream().allMatch(peer -> {
             boolean agrees = peer.incarnation == 0 || peer.incarnation == incarnation;
@@ -86,7 +96,9 @@ public final class PeerIncarnations {
         });
     }
 
-    /** One text such as {@code history 1f at http://a:2380} for each history that the peers have reported. */
+    /**
+     * Returns, for each reported incarnation, a text with its hexadecimal ID and the URLs of the peers that have it.
+     */
     public synchronized List<String> incarnations() {
         return peers.entrySet().stream()
                 .filter(peer -> peer.getValue().incarnation != 0)
@@ -100,7 +112,7 @@ public final class PeerIncarnations {
                 .toList();
     }
 
-    /** One text {@code URL: error} for each peer that does not respond. */
+    /** Returns a text {@code URL: error} for each peer that does not respond. */
     public synchronized List<String> errors() {
         return peers.entrySet().stream()
                 .filter(peer -> peer.getValue().status != Status.RESPONDED)

@@ -1,13 +1,14 @@
 /**
- * Lets a process learn about a cluster that it is not part of yet, or no longer. It asks a member by address, and the member
- * answers from applied state. Each question has a connection of its own to the peer port.
+ * Bootstraps a cluster, and lets a process learn about a cluster that it has not joined yet or was removed from. The
+ * process queries a member by peer URL, on a new connection for each request, and the member responds from applied
+ * state.
  *
  * <pre>
- *   ClusterDirectoryClient ── ClusterQuestion ──▶ ClusterDirectory (one on each member)
- *                  ◀── ClusterAnswer ───
+ *   ClusterDirectoryClient ── DescribeRequest ──▶ ClusterDirectory (one on each member)
+ *                          ◀── DescribeResponse ─
  * </pre>
  *
- * Called by {@code node} when a process starts.
+ * <p>Called by {@code node} when a process starts.
  */
 @NullMarked
 package io.actd.actors.bootstrap;

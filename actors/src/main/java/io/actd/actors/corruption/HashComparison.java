@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Collects the hashes of the members' stores at one revision, and finds the members whose store is corrupt. */
+/** Collects the members' store hashes at one revision, and identifies the members whose store is corrupt. */
 final class HashComparison {
     /** The result of a comparison. */
     sealed interface Verdict {}
@@ -24,7 +24,7 @@ final class HashComparison {
     /** A majority of the voters has the same hash, and these members have another one. */
     record Corrupt(Set<Long> members) implements Verdict {}
 
-    /** The hashes differ, and no majority has the same one. These members differ from the member that compares. */
+    /** The hashes differ and none has a majority. These members differ from the local member. */
     record Undecided(Set<Long> members) implements Verdict {}
 
     private final long self;
@@ -34,7 +34,9 @@ final class HashComparison {
     private final Set<Long> awaited;
     private final Map<Long, Integer> hashes = new TreeMap<>();
 
-    /** @param members the members to compare, {@code self} among them */
+    /**
+     * @param members the members to compare, including {@code self}
+     */
     HashComparison(long self, long revision, long compactedRevision, Set<Long> voters, Collection<Long> members) {
         this.self = self;
         this.revision = revision;
@@ -64,7 +66,7 @@ final class HashComparison {
         if (awaited.remove(member)) hashes.put(member, hash);
     }
 
-    /** This member can not tell its hash, or does not answer. */
+    /** Records that the member cannot compute its hash or does not respond. */
     void recordUnavailable(long member) {
         awaited.remove(member);
     }

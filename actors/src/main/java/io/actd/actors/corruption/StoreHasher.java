@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the hashes of this member's store, one at a time and in small steps. */
 final class StoreHasher {
-    /** The hash of the store at a revision, or why there is none. */
+    /** The result of {@link #lookUp}. */
     sealed interface Lookup {}
 
     record Known(int hash) implements Lookup {}
 
     enum Unknown implements Lookup {
-        /** There may be one later: ask again. */
+        /** The hash may become available later. */
         PENDING,
-        /** There will never be one: compactions went past that revision. */
+        /** The hash will never be available, because the store was compacted further. */
         COMPACTED
     }
 
-    /** Reading a store takes about this many steps, unless they would be shorter or longer than the limits below. */
+    /** Hashing a store takes about this many steps, subject to the step size limits below. */
     private static final long STEPS = 4000;
 
     private static final long MIN_STEP_BYTES = 256 << 10;
@@ -42,18 +42,18 @@ final class StoreHasher {
         this.state = state;
     }
 
-    /** The hash that a compaction left behind; {@link Unknown} if there is none. */
+    /** Returns the hash that a compaction recorded, or {@link Unknown} if there is none. */
     Lookup lookUp(HashRequest request) {
         var store = state.store();
         var lookUp = store.compactionHash(request.revision());
         if (lookUp.isPresent() && lookUp.get().compactRevision() == request.compactedRevision())
             return new Known(lookUp.get().hash());
-        // A compaction to exactly that revision leaves the hash when it has finished.
+        // A compaction to exactly that revision records the hash when it finishes.
         long now = store.compactedRevision();
         return now <= request.compactedRevision() || now == request.revision() ? Unknown.PENDING : Unknown.COMPACTED;
     }
 
-    /** Begins to compute this hash, if the store is at that point and no other hash is under way. */
+    /** Starts to compute this hash, if the store has reached that state and no other hash is running. */
     void start(HashRequest request) {
         var store = state.store();
         boolean possible =
@@ -68,7 +68,7 @@ final class StoreHasher {
         return run != null;
     }
 
-    /** Reads on for some milliseconds; null until the hash is complete. Blocking I/O. */
+    /** Hashes for a few milliseconds; returns null until the hash is complete. Blocking I/O. */
     @Nullable
     Result step() {
         var current = run;

@@ -1,16 +1,16 @@
 /**
- * Members compare their stores. A member with a corrupt store gets the leader's.
+ * Detects a corrupt store by comparing hashes among the members, and replaces it with a snapshot from the leader.
  *
  * <pre>
- *   any member                                        every other member
- *   CorruptionChecker ──HashWanted──▶                   CorruptionChecker: hashes its store at that revision, in small steps
- *        ▲  ◀──────────StoreHash───                        │
- *        │ a majority agrees on another hash: StoreDiffers ▼
- *        └───────── the leader sends its store ◀──StoreWanted── marks its store, applies and answers nothing more
+ *   any member                              each peer
+ *   CorruptionChecker ── HashRequest ─────▶ CorruptionChecker: hashes its store at that revision
+ *                     ◀─ HashResponse ─────
+ *                     ── HashMismatch ────▶ if outvoted: marks its store, stops applying and serving
+ *   leader            ◀─ SnapshotRequest ──
  * </pre>
  *
- * Raft and the log are not affected: the log of that member is intact. The leader's store replaces the corrupt one as soon
- * as the member's log has every entry that the leader's store contains. Later entries are then applied to it.
+ * <p>Raft is not affected, because that member's log is intact. The snapshot replaces the corrupt store as soon as the
+ * member's log has every entry that the snapshot contains. Later entries are then applied to it.
  */
 @NullMarked
 package io.actd.actors.corruption;

@@ -14,25 +14,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows when each lease ends, for one leadership. Renewing is O(1), everything else O(log n) a lease. Callers pass the present
- * time, in milliseconds since an origin of their choice.
+ * Orders leases by expiry time, for one term of leadership. Renewal is O(1); other operations are O(log n) per lease.
+ * Callers pass the current time in milliseconds since an origin of their choice.
  */
 final class LeaseExpiryQueue {
     /*
-     * A renewal only changes expiresAt. The lease keeps its place in the order until that place is due, and then moves to its
-     * new one. So no lease ends too early, and a keep-alive needs no sorting.
+     * A renewal only changes expiresAt. The lease keeps its queue position until that is due, and is then
+     * requeued. So no lease expires early, and a keep-alive needs no sorting.
      */
     private static final Comparator<TrackedLease> BY_QUEUE_TIME =
             Comparator.<TrackedLease>comparingLong(lease -> lease.queuedAt).thenComparingLong(lease -> lease.id);
 
-    /** From this many leases on, expiries after a promotion are spread (spec L-6). */
+    /** With at least this many leases, expiries after a promotion are spread out (spec L-6). */
     private static final int MIN_LEASES_TO_SPREAD = 1000;
 
     private static final long SPREAD_PER_SECOND = 750;
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final NavigableSet<TrackedLease> order = new TreeSet<>(BY_QUEUE_TIME);
-    /** Leases long enough to be checkpointed. All wait equally long, so order of insertion is order of time. */
+    /** Leases that are long enough to be checkpointed. All have the same interval, so insertion order is time order. */
     private final Set<TrackedLease> checkpointSchedule = new LinkedHashSet<>();
 
     private final long checkpointMillis;
@@ -42,8 +42,8 @@ final class LeaseExpiryQueue {
     }
 
     /**
-     * The clock of a new leader (spec L-6). Each lease gets its recorded remaining life, or all of its life if none is
-     * recorded, and the extension on top.
+     * Builds the queue of a new leader (spec L-6). Each lease gets its checkpointed remaining TTL, or its full TTL if
+     * it has no checkpoint, plus the extension.
      */
     static LeaseExpiryQueue forNewLeader(List<LeaseInfo> known, long now, long extensionMillis, long checkpointMillis) {
         var queue = new LeaseExpiryQueue(checkpointMillis);
@@ -60,7 +60,7 @@ final class LeaseExpiryQueue {
         return queue;
     }
 
-    /** Delays expiries so that at most {@link #SPREAD_PER_SECOND} leases end in one second; none ends earlier than before. */
+    /** Delays expiries so that at most {@link #SPREAD_PER_SECOND} leases expire per second. None expires earlier. */
     private static void spread(List<TrackedLease> all) {
         all.sort(
                 Comparator.<TrackedLease>comparingLong(lease -> lease.expiresAt).thenComparingLong(lease -> lease.id));
@@ -72,7 +72,7 @@ final class LeaseExpiryQueue {
         }
     }
 
-    /** Adds one millisecond, because both the beginning and the end are rounded down. */
+    /** Adds one millisecond, because both the start time and the current time are rounded down. */
     private static long expiryOf(long now, long seconds) {
         return now + 1 + seconds * 1000;
     }
@@ -96,7 +96,7 @@ final class LeaseExpiryQueue {
         return leases.values();
     }
 
-    /** Adds a lease that was granted; a lease that is known already begins anew. */
+    /** Adds a granted lease. If the ID is already tracked, its TTL restarts. */
     void grant(long leaseId, long ttlSeconds, long grantId, long now) {
         var before = leases.get(leaseId);
         var lease = new TrackedLease(leaseId, ttlSeconds, grantId);
@@ -108,7 +108,7 @@ final class LeaseExpiryQueue {
         track(lease, now);
     }
 
-    /** Forgets a lease; null if it is not known. */
+    /** Removes a lease and returns it; null if it is unknown. */
     @Nullable
     TrackedLease remove(long leaseId) {
         var lease = leases.remove(leaseId);
@@ -118,15 +118,15 @@ final class LeaseExpiryQueue {
         return lease;
     }
 
-    /** Gives a lease its full life again; the lease must not be expired. */
+    /** Restores the full TTL of a lease, which must not be expired. */
     void renew(TrackedLease lease, long now) {
-        // After a promotion it may have more than its full life left: a renewal never takes any away.
+        // After a promotion more than the full TTL may remain, and a renewal never shortens a lease.
         lease.expiresAt = Math.max(lease.expiresAt, expiryOf(now, lease.ttlSeconds));
         lease.checkpointSeconds = 0;
         scheduleCheckpoint(lease, now);
     }
 
-    /** Takes up to {@code max} expired leases out of the order, oldest first, to be revoked or given to {@link #retry}. */
+    /** Dequeues up to {@code max} expired leases, oldest first. Each must be revoked or passed to {@link #retry}. */
     List<TrackedLease> pollExpired(long now, int max) {
         var expired = new ArrayList<TrackedLease>();
         while (expired.size() < max && !order.isEmpty() && order.first().queuedAt <= now) {
@@ -139,7 +139,7 @@ final class LeaseExpiryQueue {
         return expired;
     }
 
-    /** Puts back a lease whose revocation failed, to be revoked at that time. */
+    /** Requeues a lease whose revocation failed, for another attempt at that time. */
     void retry(TrackedLease lease, long at) {
         if (!lease.queued && leases.get(lease.id) == lease) enqueue(lease, at);
     }
@@ -157,7 +157,7 @@ final class LeaseExpiryQueue {
         checkpointSchedule.add(lease);
     }
 
-    /** Up to {@code max} leases whose remaining life is to be recorded now (spec L-7). */
+    /** Returns up to {@code max} leases whose remaining TTL is due to be checkpointed (spec L-7). */
     List<TrackedLease> pollCheckpoints(long now, int max) {
         var due = new ArrayList<TrackedLease>();
         for (var lease : checkpointSchedule) {
@@ -165,7 +165,7 @@ final class LeaseExpiryQueue {
             due.add(lease);
         }
         for (var lease : due) scheduleCheckpoint(lease, now);
-        // This dropped leases with little life left from the schedule; their last checkpoint stands.
+        // Rescheduling dropped the leases that expire within one interval; their last checkpoint stands.
         due.removeIf(lease -> !checkpointSchedule.contains(lease));
         // A checkpoint that follows a clear in the log would outlast the renewal that waits for the clear.
         due.removeIf(lease -> lease.clearsInFlight > 0);
@@ -174,8 +174,8 @@ final class LeaseExpiryQueue {
     }
 
     /**
-     * The remaining life to record. It leaves out the extension of the last promotion, which would otherwise grow with each
-     * change of leader.
+     * Returns the remaining TTL to checkpoint, rounded up. It excludes the extension from the last promotion, which
+     * would otherwise accumulate with each leader change.
      */
     private static long remainingSecondsUp(TrackedLease lease, long now) {
         long max = lease.checkpointSeconds > 0 ? lease.checkpointSeconds : lease.ttlSeconds;

@@ -17,15 +17,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. They are built on the list
- * executor, whose few threads bound how many exist at a time; once encoded, they count as any other reply. A response whose objects
- * would take more than half of the memory for replies fails with {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
+ * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. They are built
+ * on the list executor, whose few threads bound how many exist at a time; once encoded, they count like any other
+ * response. A response whose objects would use more than half of the memory budget for responses fails with
+ * {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
  */
 public final class LeaseListings {
-    /** Heap that a key in a response takes apart from its bytes. */
+    /** Heap overhead of one key in a response, excluding its bytes. */
     private static final long KEY_OVERHEAD_BYTES = 48;
 
-    /** Heap that a lease takes while it is sorted and listed. */
+    /** Heap usage of one lease while it is sorted and listed. */
     private static final long LEASE_BYTES = 96;
 
     private static final int MAX_QUEUED = 4096;
@@ -35,6 +36,7 @@ public final class LeaseListings {
     private final ReadApi member;
     private final AtomicInteger queued = new AtomicInteger();
 
+    /** Creates a builder that reads this member's applied state. */
     public LeaseListings(ReadApi member) {
         this.member = member;
     }
@@ -73,7 +75,7 @@ public final class LeaseListings {
     }
 
     /**
-     * Lists all leases (spec L-17). The caller must wait for the reply before it calls again.
+     * Lists all leases (spec L-17). The caller must wait for the response before it calls again.
      *
      * @param tracked the leader's leases, listed in order of expiry; null on other members, which list theirs by ID
      */

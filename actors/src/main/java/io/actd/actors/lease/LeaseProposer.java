@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the lessor's commands into the log, and sends it every answer as a message. A command enters the log only in the term
- * in which the lessor decided it: a later leader may have renewed the lease meanwhile (spec L-13, faults L1).
+ * Proposes the lessor's commands, and sends it each outcome as a message. A command enters the log only in the term in
+ * which the lessor issued it, because a later leader may have renewed the lease (spec L-13, faults L1).
  */
 final class LeaseProposer {
     private final ProposalApi log;
@@ -31,7 +31,10 @@ final class LeaseProposer {
         this.lessor = lessor;
     }
 
-    /** Sends the message with null once this member surely leads and has applied everything committed, else with the refusal. */
+    /**
+     * Runs a linearizable read, which proves leadership and applies everything committed. Then sends the message, built
+     * from null on success or from the error.
+     */
     void whenApplied(Function<@Nullable EtcdError, Lessor.Command> message) {
         reads.linearizableRead(new ReadTask() {
             @Override
@@ -46,7 +49,7 @@ final class LeaseProposer {
         });
     }
 
-    /** As {@link #whenApplied}, and everything that was proposed before is applied too. */
+    /** Like {@link #whenApplied}, and also waits until all earlier proposals are applied. */
     void whenProposalsApplied(long term, Function<@Nullable EtcdError, Lessor.Command> message) {
         var barrier = InternalRaftRequest.newBuilder().setLeaseCheckpoint(LeaseCheckpointRequest.getDefaultInstance());
         propose(
@@ -65,7 +68,7 @@ final class LeaseProposer {
         propose(term, requestFor(List.of(lease)).setLeaseCheckpoint(clear), message);
     }
 
-    /** Has no answer: if a checkpoint is lost, the next round records the remaining life again. */
+    /** Ignores the outcome: if a checkpoint is lost, the next round records the remaining TTL again. */
     void checkpoint(long term, List<TrackedLease> leases) {
         var checkpoints = LeaseCheckpointRequest.newBuilder();
         for (var lease : leases) checkpoints.addCheckpoints(checkpoint(lease.id, lease.checkpointSeconds));

@@ -6,7 +6,7 @@ import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.ResponseHeader;
 
-/** Sends the lessor's answers. */
+/** Builds and sends the lessor's responses. */
 final class LeaseResponses {
     private final ReadApi member;
     private final LeaseListings listings;
@@ -20,12 +20,12 @@ final class LeaseResponses {
         return member.state().store().revision();
     }
 
-    /** Spec L-10: the granted time to live, not what is left. */
+    /** Spec L-10: reports the granted TTL, not the remaining one. */
     void sendRenewed(PendingKeepAlive keepAlive, long ttlSeconds) {
         sendKeepAlive(keepAlive, ttlSeconds);
     }
 
-    /** Spec L-11: no error; the stream goes on. */
+    /** Spec L-11: reports TTL 0 instead of an error, so the stream stays open. */
     void sendNotFound(PendingKeepAlive keepAlive) {
         sendKeepAlive(keepAlive, 0);
     }
@@ -52,7 +52,7 @@ final class LeaseResponses {
         else request.reply().complete(Outcome.success(response.build()));
     }
 
-    /** Spec L-16. */
+    /** Spec L-16: reports TTL -1. */
     void sendUnknownLease(Lessor.TimeToLive request) {
         var response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(header())

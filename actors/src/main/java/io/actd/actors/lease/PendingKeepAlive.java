@@ -3,10 +3,10 @@ package io.actd.actors.lease;
 import io.actd.actors.api.ResponseCallback;
 
 /**
- * A keep-alive under way.
+ * A keep-alive in progress.
  *
- * @param headerRevision store revision before the renewal was tried (spec H-2)
- * @param confirmed whether this member has made sure that it leads and has applied everything committed (spec L-13)
+ * @param headerRevision store revision before the renewal was attempted (spec H-2)
+ * @param confirmed whether a linearizable read has confirmed leadership for this request (spec L-13)
  */
 record PendingKeepAlive(Lessor.KeepAlive request, long headerRevision, boolean confirmed) {
     long leaseId() {

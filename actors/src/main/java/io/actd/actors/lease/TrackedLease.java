@@ -3,26 +3,25 @@ package io.actd.actors.lease;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One lease as the leader's clock sees it. Times are milliseconds of that clock. Only the lessor uses it. */
+/** A lease in the leader's {@link LeaseExpiryQueue}. Times are in the queue's milliseconds. Confined to the lessor. */
 final class TrackedLease {
     final long id;
     final long ttlSeconds;
-    /** Tells it from other leases that had or will have the same ID. */
+    /** Distinguishes this lease from earlier and later ones with the same ID. */
     final long grantId;
-    /** When its life ends; a lease lives at least until then (spec L-2). */
+    /** The lease is not revoked before this time (spec L-2). */
     long expiresAt;
     /**
-     * Its place in the order of expiry, valid while {@link #queued}. Later than {@link #expiresAt} only after a failed
-     * revocation.
+     * Its queue position, valid while {@link #queued}. Later than {@link #expiresAt} only after a failed revocation.
      */
     long queuedAt;
-    /** False while its revocation is under way. */
+    /** False while its revocation is in flight. */
     boolean queued;
-    /** Remaining life that is, or soon will be, recorded in the log; 0: none (spec L-7). */
+    /** Remaining TTL that is, or soon will be, checkpointed in the log; 0 for none (spec L-7). */
     long checkpointSeconds;
-    /** When the remaining life is to be recorded next; valid while it is scheduled. */
+    /** Time of the next checkpoint; valid while one is scheduled. */
     long checkpointAt;
-    /** Commands under way that clear the checkpoint. */
+    /** Number of proposals in flight that clear the checkpoint. */
     int clearsInFlight;
     /** Keep-alives that wait for the revocation (spec L-12). */
     final List<PendingKeepAlive> waiters = new ArrayList<>(0);

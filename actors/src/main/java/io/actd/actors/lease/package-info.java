@@ -1,4 +1,4 @@
-/** The lessor, which keeps the clock of leases and ends expired ones. */
+/** The {@link io.actd.actors.lease.Lessor}, which renews leases and revokes expired ones on the leader. */
 @NullMarked
 package io.actd.actors.lease;
 

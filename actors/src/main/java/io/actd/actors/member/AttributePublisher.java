@@ -17,23 +17,23 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the cluster this member's name and client URLs (spec M-2), and, while it leads, the version all members allow (spec
- * OP-53, MT-17). Both go through the log and are proposed until they are applied here. By then everything committed before is
- * applied here, too.
+ * Publishes this member's name and client URLs (spec M-2) and, on the leader, sets the cluster version (spec OP-53,
+ * MT-17). Both are proposed repeatedly until they are applied locally. By then everything committed earlier is applied
+ * too.
  *
- * <p>A member that replaces one with a lost disk begins as a learner and asks to become a voter. It counts as published only
- * when it is a voter, so that clients find no learner there.
+ * <p>A member that replaces one with a lost disk starts as a learner and requests its own promotion. It counts as
+ * published only once it is a voter, so that clients never reach a learner there.
  *
- * <p>Sender: the guardian, at each change of leader. Limits: one proposal of each kind at a time. A proposal that is not
- * answered within an election timeout is made again, which does no harm. This is needed when the leader sends its store: the
- * store may contain the proposal, and then this member never applies it itself.
+ * <p>Sender: the guardian, at each leader change. Limits: one proposal of each kind at a time. A proposal without an
+ * outcome after one election timeout is repeated, which is harmless. That is necessary when a snapshot from the leader
+ * already contains the proposal, because this member then never applies it.
  *
- * <p>On failure: restarted. It publishes everything again, which does no harm.
+ * <p>On failure: restarted. It then publishes everything again.
  */
 final class AttributePublisher extends AbstractMatchingBehavior<AttributePublisher.Command> {
     sealed interface Command {}
 
-    /** Another member leads, or none. */
+    /** The leader has changed, or there is none. */
     enum LeaderChanged implements Command {
         INSTANCE
     }
@@ -44,14 +44,14 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
 
     private record VersionSet(ServerVersion version, boolean initial, Outcome outcome) implements Command {}
 
-    /** Sent by the timer, to go on with unfinished work. */
+    /** Sent by the timer to retry unfinished work. */
     private enum Tick implements Command {
         INSTANCE
     }
 
     private static final int TICKS_PER_ELECTION_TIMEOUT = 4;
 
-    /** Looks for which a new leader waits for versions that it does not know yet. */
+    /** Ticks for which a new leader waits for peer versions that it does not know yet. */
     private static final int VERSION_WAIT_TICKS = TICKS_PER_ELECTION_TIMEOUT;
 
     private final MemberApi member;
@@ -61,16 +61,14 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
     private boolean published;
     private boolean publishing;
     private boolean promoting;
-    /** Looks since the last request for promotion. */
     private int ticksSincePromotion;
 
     private boolean notified;
     private int attempt;
-    /** Looks since the last attempt to publish. */
     private int ticksSinceAttempt;
 
     private boolean settingVersion;
-    /** Looks since the last change of leader. */
+    /** Ticks since the last leader change. */
     private int ticks;
 
     private AttributePublisher(
@@ -81,7 +79,7 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
             MemberConfig config,
             Runnable onPublished) {
         super(context);
-        context.setLoggerName(AttributePublisher.class); // otherwise a timer chooses the name
+        context.setLoggerName(AttributePublisher.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
         this.versions = versions;
         this.config = config;
@@ -113,7 +111,7 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
             case Published result -> onPublished(result);
             case Promoted result -> {
                 promoting = false;
-                if (result.outcome() instanceof Outcome.Success) advance(); // else at the next look
+                if (result.outcome() instanceof Outcome.Success) advance(); // otherwise retried at the next tick
             }
             case VersionSet result -> onVersionSet(result);
         }
@@ -187,10 +185,10 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
         for (var one : table.all()) {
             long id = one.getID();
             if (id == member.memberId()) known.add(ServerVersion.parse(config.serverVersion()));
-            // A disconnected member may come back with an older version, and would not understand the others by then.
+            // A disconnected member may return with an older version, which would not understand its peers.
             else known.add(member.connections().isConnected(id) ? versions.of(id) : null);
         }
-        // Connected members report their version within half an election timeout; the others may never come.
+        // Connected members report their version within half an election timeout; the rest may never start.
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
         var decided = ClusterVersionPolicy.of(current, known);
         if (decided != null) setVersion(decided, current == null);

@@ -17,15 +17,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Proposes compactions automatically while this member leads (spec C-7, OP-93). Either it keeps a number of revisions,
- * compacting every five minutes, or it keeps the revisions of one retention period. A member that does not lead only takes
- * samples.
+ * Proposes compactions automatically on the leader (spec C-7, OP-93). It retains either a number of revisions,
+ * compacting every five minutes, or the revisions of one retention period. A follower only samples the revision.
  *
  * <p>Sender: its own timer.
  *
  * <p>Limits: one proposal at a time; the samples of one retention period.
  *
- * <p>On failure: restarted. The samples begin anew, so the next periodic compaction comes one retention period later.
+ * <p>On failure: restarted. The samples are lost, so the next periodic compaction runs one retention period later.
  */
 final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command> {
     sealed interface Command {}
@@ -41,14 +40,14 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
     private final MemberApi member;
     private final Clock clock;
     private final Schedule schedule;
-    /** [volatile] A proposal is under way. */
+    /** [volatile] A proposal is in flight. */
     private boolean proposed;
 
     private long proposedAtNanos;
     /** [volatile] Revision of the last compaction by this actor, 0 if none. */
     private long compactedTo;
 
-    /** The behaviour, to be restarted if it fails. It does nothing if automatic compaction is off. */
+    /** Creates the behavior, which does nothing if automatic compaction is off. */
     static Behavior<Command> create(MemberApi member, MemberConfig config, Environment environment) {
         return switch (config.autoCompaction()) {
             case AutoCompaction.Off off -> Behaviors.ignore();
@@ -62,7 +61,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
     private static Behavior<Command> compactor(MemberApi member, Clock clock, Supplier<Schedule> schedule) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             var compactor = new AutoCompactor(context, member, clock, schedule.get());
-            // The first sample is taken a moment after the start, when the member's doors are open.
+            // The first sample is delayed until the member has started.
             timers.startTimerWithFixedDelay(Tick.INSTANCE, FIRST_TICK, compactor.schedule.tick());
             return compactor;
         }));
@@ -70,7 +69,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
 
     private AutoCompactor(ActorContext<Command> context, MemberApi member, Clock clock, Schedule schedule) {
         super(context);
-        context.setLoggerName(AutoCompactor.class); // otherwise a timer chooses the name
+        context.setLoggerName(AutoCompactor.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
         this.clock = clock;
         this.schedule = schedule;
@@ -111,7 +110,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
 
     private void onCompleted(Completed completed) {
         proposed = false;
-        // COMPACTED: the store is compacted as far already.
+        // COMPACTED means that the store is already compacted at least that far.
         boolean done = completed.outcome() instanceof Outcome.Success
                 || completed.outcome().equals(Outcome.failure(EtcdError.COMPACTED));
         if (done) compactedTo = completed.revision();
@@ -131,7 +130,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         /** The revision to compact to now, 0 or less if none is due. Called at every tick, also while another member leads. */
         long dueAt(long storeRevision);
 
-        /** The compaction that was due has ended; {@code done} says whether it succeeded. */
+        /** Called when the due compaction has completed; {@code done} is true if it succeeded. */
         void onCompleted(boolean done);
 
         String mode();
@@ -166,7 +165,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         private static final int TICKS_PER_PERIOD = 10;
 
         private final Duration tick;
-        /** Ticks in one retention. */
+        /** Ticks in one retention period. */
         private final int retentionTicks;
         /** The store's revision at each tick. Once there are enough samples, the first is one retention period old. */
         private final Deque<Long> samples = new ArrayDeque<>();

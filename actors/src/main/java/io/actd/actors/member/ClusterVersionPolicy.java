@@ -7,17 +7,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the cluster's version from the versions of its members (spec OP-53, MT-17): it is the lowest of them, and never goes
- * back. While a member's version is unknown, a cluster without a version gets the lowest there is.
+ * Derives the cluster version from the members' versions (spec OP-53, MT-17): it is the lowest of them, and never
+ * decreases. While any member's version is unknown, a cluster without a version gets {@link ServerVersion#LOWEST}.
  */
 final class ClusterVersionPolicy {
     private ClusterVersionPolicy() {}
 
     /**
-     * The version the cluster is to have from now on; null to leave it as it is.
+     * Returns the new cluster version, or null to leave it unchanged.
      *
-     * @param current the present version of the cluster, null if none was decided yet
-     * @param members the versions of all members, this one included; null for each that is not known
+     * @param current the current cluster version; null if none was set yet
+     * @param members the versions of all members, including this one; null for each unknown version
      */
     static @Nullable ServerVersion of(@Nullable ServerVersion current, Collection<@Nullable ServerVersion> members) {
         boolean allKnown = members.stream().allMatch(Objects::nonNull);

@@ -1,11 +1,11 @@
 package io.actd.actors.member;
 
-/** The reason why a running member ended. */
+/** Why a running member exited. */
 public enum ExitReason {
-    /** It was asked to stop, or its actor system ended. */
+    /** It was asked to stop, or its actor system terminated. */
     STOPPED,
-    /** The cluster removed it, for ever; its data is of no more use (spec OP-58). */
+    /** It was permanently removed from the cluster; its data is obsolete (spec OP-58). */
     REMOVED,
-    /** It can not go on, because an essential part has failed. */
+    /** An essential component failed. */
     FAILED
 }

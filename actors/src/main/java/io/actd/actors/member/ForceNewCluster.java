@@ -16,20 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of its cluster after the others were lost (spec OP-52). Entries that are not known to be
- * committed are discarded. New committed conf changes remove all other members and make this member a voter. Data and ids
- * stay.
+ * Turns a member into a single-member cluster after its peers were lost (spec OP-52). Entries that are not known to be
+ * committed are discarded. New committed conf changes remove all other members and make this member a voter. Data and
+ * IDs are kept.
  *
  * @param changes entries to append directly after the committed ones
- * @param hardState commits them
- * @param discarded number of entries that are discarded
+ * @param hardState the hard state that commits them
+ * @param discarded number of discarded entries
  */
 record ForceNewCluster(List<Entry> changes, HardState hardState, long discarded) {
     private static final Logger log = LoggerFactory.getLogger(ForceNewCluster.class);
 
     static ForceNewCluster of(long self, WalRecovery recovered, StateMachine state) {
         long known = Math.max(recovered.hardState().commitIndex(), state.appliedIndex());
-        // If the log has lost its end, the rest of it is all there is.
+        // If the log has lost its tail, only the remaining entries count.
         long committed = Math.min(known, recovered.lastIndex());
         var others = new TreeSet<Long>(Long::compareUnsigned);
         state.members().all().forEach(member -> others.add(member.getID()));
@@ -43,7 +43,7 @@ record ForceNewCluster(List<Entry> changes, HardState hardState, long discarded)
         }
         others.remove(self);
 
-        // The last term can be used again: no other member is left that could have other entries of it.
+        // The last term can be reused: no other member is left that could have conflicting entries in it.
         long term = Math.max(1, recovered.hardState().currentTerm());
         var changes = new ArrayList<Entry>();
         for (long other : others) append(changes, committed, term, ConfChanges.remove(0, other));

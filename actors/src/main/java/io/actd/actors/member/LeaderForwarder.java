@@ -34,27 +34,28 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Sends requests to the leader that only the leader can answer and the log can not carry: keep-alives, lease questions and
- * promotions (spec L-13, L-16, M-10). If this member leads, it answers them here, those of other members too. Callers need not
- * know the leader: a member that is asked but does not lead says so, and the question goes on to the next leader.
+ * Forwards the requests that only the leader can serve and that bypass the log: keep-alives, TTL queries and learner
+ * promotions (spec L-13, L-16, M-10). On the leader it serves them locally, including those of peers. Callers need not
+ * know the leader: a member that is not the leader rejects the request, which is then sent to the next leader.
  *
- * <p>Senders: the member's door sends {@link Forward}, {@link PeerMessageRouter} sends {@link PeerRequest} and {@link PeerResponse}, the guardian
- * sends {@link LeaderChanged}.
+ * <p>Senders: {@link MemberFacade} sends {@link Forward}, {@link PeerMessageRouter} sends {@link PeerRequest} and
+ * {@link PeerResponse}, and the guardian sends {@link LeaderChanged}.
  *
- * <p>Limits: open questions, beyond which the answer is {@link EtcdError#TOO_MANY_REQUESTS}; each waits for T at the longest.
+ * <p>Limits: {@link #MAX_PENDING} requests, beyond which they fail with {@link EtcdError#TOO_MANY_REQUESTS}. Each waits
+ * for at most the request timeout.
  *
- * <p>On failure: restarted; open questions are refused.
+ * <p>On failure: restarted; pending requests fail.
  */
 final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Command> {
     sealed interface Command {}
 
     /**
-     * Answered as the API says, with a header of this member.
+     * A local client's request. The response carries this member's header.
      *
      * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest or MemberPromoteRequest
      */
     record Forward(Message request, ResponseCallback reply) implements Command {
-        /** Without the keys of a lease, which may be many: this member has them too. */
+        /** Omits the request for a lease's keys, which may be many: this member lists them itself. */
         private Message forwarded() {
             return request instanceof LeaseTimeToLiveRequest message
                     ? message.toBuilder().clearKeys().build()
@@ -75,18 +76,18 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         }
     }
 
-    /** A question of another member, which takes this one for the leader. */
+    /** A request from a peer that believes this member is the leader. */
     record PeerRequest(LeaderRequest request) implements Command {}
 
-    /** The answer of another member. */
+    /** A peer's response to a forwarded request. */
     record PeerResponse(LeaderResponse response) implements Command {}
 
-    /** Another member leads, or none. */
+    /** The leader has changed, or there is none. */
     enum LeaderChanged implements Command {
         INSTANCE
     }
 
-    /** This member took itself for the leader, but could not answer as one. */
+    /** This member tried to serve the request locally, but was no longer the leader. */
     private record Retry(PendingRequest request) implements Command {}
 
     private enum Tick implements Command {
@@ -95,11 +96,11 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
 
     private static final int MAX_PENDING = 10_000;
 
-    /** A question on its way. */
+    /** A request that awaits its response. */
     private static final class PendingRequest {
         final Forward forward;
         final long receivedNanos;
-        /** Store revision before anything was tried (spec H-2). */
+        /** Store revision before the first attempt (spec H-2). */
         final long headerRevision;
 
         long sentTo;
@@ -140,7 +141,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         this.clock = clock;
         this.resendNanos = config.electionTimeout().toNanos();
         this.requestTimeoutNanos = config.requestTimeout().toNanos();
-        // Begins with a new id, so that a late answer to the process before this one matches no question.
+        // Starts from a fresh ID, so that a late response to the previous process matches no request.
         this.lastRequestId = member.nextRequestId();
         timers.startTimerWithFixedDelay(Tick.INSTANCE, tick(config));
     }
@@ -187,7 +188,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         return Behaviors.unhandled();
     }
 
-    // ---- questions of this member
+    // ---- local requests
 
     private void onForward(Forward forward) {
         if (pending.size() >= MAX_PENDING) {
@@ -199,7 +200,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         send(register(call), call);
     }
 
-    /** Keeps a question until it is answered or T is over; returns its new id. */
+    /** Tracks a request until it gets a response or times out; returns its new ID. */
     private long register(PendingRequest call) {
         call.sentTo = 0;
         pending.put(++lastRequestId, call);
@@ -240,14 +241,14 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         }
     }
 
-    /** False for a promotion that was sent before: it may have been carried out, and would be refused the second time. */
+    /** False for a promotion that was already sent: it may have succeeded, and a second one would be rejected. */
     private static boolean maySend(PendingRequest call) {
         return call.sentTo == 0 || call.forward.kind() != LeaderRequestKind.PROMOTE;
     }
 
     private void onPeerResponse(LeaderResponse respond) {
         var call = pending.get(respond.requestId());
-        if (call == null) return; // answered or given up before
+        if (call == null) return; // already completed or timed out
         if (respond.error() == null) {
             pending.remove(respond.requestId());
             var response = response(call, respond.response());
@@ -255,8 +256,8 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
                 listings.addCommittedKeys(lease, call.forward.reply());
             else call.forward.reply().complete(Outcome.success(response));
         } else if (leadershipMoved(respond.error())) {
-            if (respond.from() != call.sentTo) return; // late: another leader was asked meanwhile
-            call.sentTo = 0; // asked again with the next tick, or once another leader is known
+            if (respond.from() != call.sentTo) return; // stale: the request has since been sent to another leader
+            call.sentTo = 0; // resent at the next tick, or once another leader is known
         } else {
             pending.remove(respond.requestId());
             call.forward.reply().complete(Outcome.failure(respond.error()));
@@ -284,7 +285,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         }
     }
 
-    /** The leader's answer, under a header of this member, which answers the client (spec H-1). */
+    /** Decodes the leader's response and replaces its header with this member's (spec H-1). */
     private Message response(PendingRequest call, ByteString encoded) {
         try {
             return switch (call.forward.kind()) {
@@ -306,7 +307,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         }
     }
 
-    // ---- questions of others
+    // ---- requests from peers
 
     private void onPeerRequest(LeaderRequest call) {
         if (!member.status().isLeader()) {
@@ -353,6 +354,6 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     }
 
     private static IllegalStateException malformed(LeaderRequestKind kind, InvalidProtocolBufferException e) {
-        return new IllegalStateException("unreadable: " + kind, e);
+        return new IllegalStateException("malformed forwarded message of kind " + kind, e);
     }
 }

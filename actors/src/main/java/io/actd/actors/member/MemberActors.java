@@ -32,18 +32,19 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Creates the actors of one member, which are the guardian's children, and connects them.
+ * Spawns and wires the actors of one member, as children of the guardian.
  *
- * <p>None of them may end while the member goes on, so the guardian watches them all. Actors that find their data in the
- * applied state are restarted after an exception. A broken invariant or any other {@link Error} ends them, too.
+ * <p>The member cannot run without any of them, so the guardian watches them all. Actors that can rebuild their state
+ * from the applied state are restarted after an exception. A broken invariant or any other {@link Error} stops them
+ * too.
  */
 final class MemberActors {
     private static final SnapshotSettings SNAPSHOTS = SnapshotSettings.DEFAULTS;
 
-    /** Peers that may be behind at the same time before the messages to them exceed their memory limit. */
+    /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. */
     private static final int MAX_LAGGING_PEERS = 4;
 
-    /** Tells the guardian about changes. Called on any thread; must not block. */
+    /** Notifies the guardian of changes. Called on any thread; must not block. */
     interface Listener {
         void onStatus(RaftStatus status);
 
@@ -72,7 +73,7 @@ final class MemberActors {
     private final ActorRef<AttributePublisher.Command> publisher;
     private final ActorRef<CorruptionChecker.Command> corruptionChecker;
 
-    /** Starts all actors; afterwards the door can be used. */
+    /** Starts all actors; afterwards the facade is usable. */
     MemberActors(
             ActorContext<?> context,
             MemberConfig config,
@@ -225,7 +226,7 @@ final class MemberActors {
                 .build();
     }
 
-    /** Tells the other members that this one stops; nothing may be sent after it. */
+    /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */
     void announceLeaving() {
         for (var other : files.state().members().all()) {
             if (other.getID() != identity.memberId()) {
@@ -234,7 +235,7 @@ final class MemberActors {
         }
     }
 
-    /** This member's peer URLs in the last membership that had it. */
+    /** Returns this member's peer URLs from the last membership that contained it. */
     List<String> ownPeerUrls() {
         return peerList.ownPeerUrls();
     }
@@ -244,7 +245,7 @@ final class MemberActors {
         corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
     }
 
-    /** Tells the actors that need a leader that another member leads, or none. */
+    /** Notifies the actors that need a leader that it has changed, or that there is none. */
     void onLeaderChanged() {
         forwarder.tell(LeaderForwarder.LeaderChanged.INSTANCE);
         publisher.tell(AttributePublisher.LeaderChanged.INSTANCE);

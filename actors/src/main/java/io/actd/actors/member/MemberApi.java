@@ -9,18 +9,21 @@ import io.actd.persistence.identity.DiskIdentity;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A running member, for the process that runs it: all its doors ({@link io.actd.actors.api}), and how it ends. Thread-safe. */
+/**
+ * A running member, as its process sees it: all interfaces of {@link io.actd.actors.api}, and its exit status.
+ * Thread-safe.
+ */
 public interface MemberApi extends ProposalApi, ReadApi, LeaseApi, WatchApi, MembershipApi {
-    /** The number of commands and membership changes that wait here to be applied. */
+    /** Returns the number of local commands and membership changes that are waiting to be applied. */
     int pendingProposals();
 
-    /** The identity of the disk with its log, and the history that the log belongs to. */
+    /** Returns the identity of the disk that holds the WAL, and the cluster incarnation that the WAL belongs to. */
     DiskIdentity disk();
 
-    /** Completed, never exceptionally, when this member has closed its files, with the reason why. */
+    /** Returns a stage that completes, never exceptionally, when this member has closed its files. */
     CompletionStage<ExitReason> whenExited();
 
-    /** The failure that ended this member; null if there was none. */
+    /** Returns the failure that made this member exit; null if there was none. */
     @Nullable
     Throwable failure();
 }

@@ -11,7 +11,7 @@ import io.actd.persistence.environment.Environment;
  */
 public record MemberDependencies(
         Environment environment, StorageSettings storage, PeerNetwork network, MemberMetrics metrics) {
-    /** For a cluster of one member, with the storage settings of a real process. */
+    /** Returns the dependencies of a single-member cluster with production storage settings. */
     public static MemberDependencies alone(Environment environment, MemberMetrics metrics) {
         return new MemberDependencies(environment, StorageSettings.DEFAULT, PeerNetwork.NONE, metrics);
     }

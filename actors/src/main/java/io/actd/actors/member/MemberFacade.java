@@ -36,19 +36,21 @@ import org.apache.pekko.actor.typed.Dispatchers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The door of a running member: limits the requests in front of the actors' mailboxes, and gives access to state that can be
+ * Implements {@link MemberApi}: bounds the requests that enter the actors' mailboxes, and exposes the state that can be
  * read without an actor.
  */
 final class MemberFacade implements MemberApi {
-    /** Committed entries that may wait to be applied; beyond that, commands are refused (spec OP-90). */
+    /** Commands are rejected while more committed entries than this are waiting to be applied (spec OP-90). */
     private static final long MAX_BACKLOG = 5000;
 
     private static final int MAX_WAITING_READS = 65_536;
 
-    /** Memory that a membership change takes until it is answered, approximately. */
+    /** Approximate memory usage of a pending membership change or leadership transfer. */
     private static final int CONTROL_REQUEST_BYTES = 1024;
 
-    /** The actors behind the door. They need the door themselves, so they are attached after they were created. */
+    /**
+     * The actors behind the facade. They depend on the facade themselves, so they are attached after they are spawned.
+     */
     record ActorRefs(
             ActorRef<RaftNode.Command> raftNode,
             ActorRef<WatchHub.Command> watchHub,
@@ -98,13 +100,13 @@ final class MemberFacade implements MemberApi {
         this.listExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
     }
 
-    /** The applied state is there; the actors that read it may start. */
+    /** Publishes the applied state; the actors that read it may start afterwards. */
     void open(StateMachine applied, DiskIdentity on) {
         disk = on;
         state = applied;
     }
 
-    /** The actors exist; clients may come. */
+    /** Publishes the actors; client requests may arrive afterwards. */
     void attach(ActorRefs all) {
         actors = all;
     }
@@ -113,7 +115,7 @@ final class MemberFacade implements MemberApi {
         status = now;
     }
 
-    /** From now on every request is refused. */
+    /** Fails all pending and future requests. */
     void close() {
         closed = true;
         pending.rejectAll(EtcdError.STOPPED);
@@ -123,7 +125,7 @@ final class MemberFacade implements MemberApi {
         failure = reason;
     }
 
-    /** The files are closed: completes {@link #whenExited()}. The first reason counts. */
+    /** Completes {@link #whenExited()} once the files are closed. The first reason wins. */
     void ended(ExitReason reason) {
         exited.complete(reason);
     }
@@ -147,7 +149,9 @@ final class MemberFacade implements MemberApi {
         submit(command, callback, new RaftNode.ProposeInTerm(term, command), null);
     }
 
-    /** @param retryable the command, null if only this attempt may bring it into the log */
+    /**
+     * @param retryable the command if it may be proposed again; null if only this attempt may append it
+     */
     private void submit(
             Command command, ResponseCallback callback, RaftNode.Command proposal, @Nullable Command retryable) {
         if (closed) {
@@ -162,7 +166,7 @@ final class MemberFacade implements MemberApi {
 
     private void submit(RaftNode.Command command) {
         actors().raftNode().tell(command);
-        // Closed meanwhile: no actor would answer a request added since then.
+        // If the facade was closed concurrently, no actor would complete the request that was just added.
         if (closed) pending.rejectAll(EtcdError.STOPPED);
     }
 
@@ -223,7 +227,10 @@ final class MemberFacade implements MemberApi {
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }
 
-    /** Hands over a rare request that is no command: the limit of the backlog does not apply, that of pending replies does. */
+    /**
+     * Submits a rare request that is not a command. It counts toward the pending responses, but ignores the apply
+     * backlog.
+     */
     private void submitControlRequest(ResponseCallback callback, LongFunction<RaftNode.Command> command) {
         long requestId = nextRequestId();
         if (closed) callback.complete(Outcome.failure(EtcdError.STOPPED));

@@ -20,16 +20,16 @@ import java.io.UncheckedIOException;
 /**
  * The open files of a member.
  *
- * @param disk identity of its disk
- * @param wal the log, recovered
+ * @param disk the identity of its disk
+ * @param wal the recovered WAL
  * @param state the applied state
- * @param stores directories of its store and of received ones
+ * @param stores the directories of its store and of received snapshots
  * @param storeName the directory of the store in use
  */
 record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
     /**
-     * Opens the files, or creates them for a new member; blocking I/O. If it fails, it closes what it has opened: this process may
-     * try again, and log and store are locked while they are open.
+     * Opens the files, or creates them for a new member; blocking I/O. On failure it closes what it has opened, because
+     * the process may retry, and the WAL and the store are locked while they are open.
      */
     static MemberFiles open(
             MemberConfig config,
@@ -61,8 +61,8 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
             Invariant.check(
                     metadata <= state.appliedIndex(), "store-reaches-log-start", metadata, state.appliedIndex());
             if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
-                // New history first: if the process ends here, the other members are ignored and the next start
-                // continues.
+                // The new incarnation is written first: after a crash here the old peers are ignored, and the next
+                // start resumes.
                 var alone = Incarnation.forced(
                         environment.random().nextLong(), environment.clock().epochMillis());
                 identity = identity.withIncarnation(alone, environment, config.walDir());
@@ -94,7 +94,7 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
                 + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing");
     }
 
-    /** Flushes the applied state, then closes store and log; blocking I/O. */
+    /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */
     void close() {
         state.close();
         wal.close();

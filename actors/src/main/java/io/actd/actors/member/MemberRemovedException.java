@@ -4,6 +4,7 @@ package io.actd.actors.member;
 public final class MemberRemovedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Uses etcd's error text. */
     public MemberRemovedException() {
         super("the member has been permanently removed from the cluster");
     }

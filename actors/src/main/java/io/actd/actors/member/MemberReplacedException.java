@@ -2,11 +2,12 @@ package io.actd.actors.member;
 
 import io.actd.raft.LogRollbackException;
 
-/** The cluster took this member's disk for lost and gave its place to another disk. */
+/** The cluster considered this member's disk lost, and registered another disk for it. */
 public final class MemberReplacedException extends LogRollbackException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a fixed message. */
     public MemberReplacedException() {
-        super("another disk has taken the place of this one in the cluster");
+        super("the cluster has replaced this member's disk with another one");
     }
 }

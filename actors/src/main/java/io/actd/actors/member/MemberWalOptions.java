@@ -5,7 +5,7 @@ import io.actd.persistence.wal.WalMetrics;
 import io.actd.persistence.wal.WalOptions;
 import java.util.concurrent.Executor;
 
-/** The options of a member's log, and the metrics it reports to. */
+/** Builds the options of a member's WAL, including its metrics. */
 final class MemberWalOptions {
     private MemberWalOptions() {}
 

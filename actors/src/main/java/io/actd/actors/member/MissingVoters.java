@@ -7,7 +7,10 @@ import java.util.List;
 public final class MissingVoters {
     private MissingVoters() {}
 
-    /** Name and peer URLs of each voter that is not connected, if the others are too few to elect a leader; else nothing. */
+    /**
+     * Returns {@code name=peerUrls} for each disconnected voter, or an empty list if the connected voters form a
+     * quorum.
+     */
     public static List<String> of(MemberApi member) {
         var membership = member.state().membership();
         var missing = new ArrayList<String>();

@@ -11,13 +11,13 @@ import io.actd.protocol.api.InternalRaftRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The alarm of a member that is short of space (spec MT-6); while it is active, writes are refused (MT-7). */
+/** The NOSPACE alarm of a member (spec MT-6). While it is active, writes are rejected (spec MT-7). */
 public final class NoSpaceAlarm {
     private static final Logger LOG = LoggerFactory.getLogger(NoSpaceAlarm.class);
 
     private NoSpaceAlarm() {}
 
-    /** Tells the operator that the alarm is about the heap: clients get the same error as for the quota. */
+    /** Logs that the heap caused the alarm, because clients get the same error as for an exceeded quota. */
     public static void logHeapFull(ReadApi member) {
         var share = member.memory().of(Budget.STATE);
         LOG.atWarn()
@@ -29,7 +29,7 @@ public final class NoSpaceAlarm {
                                 + " revoke leases, and compact, or give every member a larger heap; then disarm the alarm");
     }
 
-    /** The command that raises NOSPACE for this member; harmless if the alarm is active already. */
+    /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
     public static Command of(StatusApi member, ProposalApi proposals) {
         return Command.of(InternalRaftRequest.newBuilder()
                 .setHeader(Command.internalHeader(proposals.nextRequestId()))
@@ -40,7 +40,7 @@ public final class NoSpaceAlarm {
                 .build());
     }
 
-    /** Whether the alarm of this member is active. */
+    /** Returns whether NOSPACE is active for this member. */
     public static boolean isRaised(ReadApi member) {
         return member.state().alarms().active(AlarmType.NOSPACE).stream()
                 .anyMatch(alarm -> alarm.getMemberID() == member.memberId());

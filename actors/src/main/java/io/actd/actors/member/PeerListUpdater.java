@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Tells the transport the members and their addresses, as applied, and notices when this member was removed. To be run at the
- * start and whenever the table of members has changed.
+ * Passes the applied members and their addresses to the transport, and detects this member's removal. Run it at startup
+ * and after each membership change.
  */
 final class PeerListUpdater implements Runnable {
     private final long self;
@@ -37,7 +37,7 @@ final class PeerListUpdater implements Runnable {
         this.ownPeerUrls = config.self().getPeerURLsList();
     }
 
-    /** From the last membership that had this member; the flags may differ at a restart. */
+    /** From the last membership that contained this member; the flags may differ after a restart. */
     List<String> ownPeerUrls() {
         return ownPeerUrls;
     }
@@ -51,7 +51,7 @@ final class PeerListUpdater implements Runnable {
         for (var member : known) {
             ids.add(member.getID());
             if (member.getID() == self) ownPeerUrls = member.getPeerURLsList();
-            // An update may have removed all its URLs (spec M-9): then it can not be reached.
+            // An update may have removed all its URLs (spec M-9), which makes it unreachable.
             if (member.getPeerURLsCount() > 0) {
                 addresses.add(new PeerAddress(member.getID(), member.getPeerURLsList()));
             }
@@ -62,8 +62,8 @@ final class PeerListUpdater implements Runnable {
     }
 
     /**
-     * Tells the transport the address of a sender that is not among the applied members. Unless it was removed, it must have
-     * joined since. Called on any thread.
+     * Passes the address of a sender that is not in the applied membership to the transport. Unless it was removed, it
+     * must have joined by a change that is not applied yet. Called on any thread.
      */
     void introduce(PeerAddress sender) {
         long id = sender.memberId();

@@ -13,16 +13,16 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands messages of other members to the actors they are for. It is no actor itself, which saves a hand-off for each message.
+ * Routes peer messages to the actors that handle them. It is not an actor itself, which saves one mailbox hop per
+ * message.
  *
  * <p>Until the actors are attached it drops every message, as if the process had not started yet.
  */
 final class PeerMessageRouter implements PeerListener {
     /**
-     * The actors that messages go to.
+     * The destinations of peer messages.
      *
-     * @param corruption checks the store
-     * @param introductions gets the addresses that senders give for themselves; must not block
+     * @param introductions receives the addresses that senders advertise; must not block
      */
     record ActorRefs(
             ActorRef<RaftNode.Command> raftNode,

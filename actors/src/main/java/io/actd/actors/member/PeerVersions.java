@@ -12,7 +12,7 @@ final class PeerVersions {
         if (version != null) byPeer.put(peer, version);
     }
 
-    /** Forgets the version of a peer that stops: it may come back with another one. */
+    /** Forgets the version of a peer that is stopping, because it may return with another one. */
     void forget(long peer) {
         byPeer.remove(peer);
     }

@@ -11,8 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses membership changes after which the cluster could not go on, before they are proposed (spec M-7, OP-56). It guards
- * against mistakes but guarantees nothing: it counts the peers that this member sees at the moment.
+ * Rejects membership changes that would leave the cluster without a quorum, before they are proposed (spec M-7, OP-56).
+ * It guards against mistakes but guarantees nothing, because it counts only the peers that are currently connected to
+ * this member.
  */
 final class ReconfigurationChecks {
     /** A peer counts as healthy once it has been connected for this long (spec OP-55). */
@@ -26,7 +27,7 @@ final class ReconfigurationChecks {
         this.connections = connections;
     }
 
-    /** Null if the change may be proposed. */
+    /** Returns the error, or null if the change may be proposed. */
     @Nullable
     EtcdError check(MemberChange change, List<Member> members) {
         var voters = members.stream().filter(member -> !member.getIsLearner()).toList();
@@ -36,7 +37,7 @@ final class ReconfigurationChecks {
             case MemberChange.Promote promote -> promote(voters);
             case MemberChange.Update update -> null;
             case MemberChange.Bind bind -> null;
-            // The lost member can not vote anyway. If the others are too few, they can not commit the change.
+            // The lost member cannot vote anyway. If too few peers remain, they cannot commit the change.
             case MemberChange.Replace replace ->
                 connections.isConnected(replace.memberId()) ? EtcdError.UNHEALTHY : null;
         };
@@ -51,7 +52,7 @@ final class ReconfigurationChecks {
         return alone || healthy(voters) >= quorum ? null : EtcdError.UNHEALTHY;
     }
 
-    /** Spec M-7 c to e: a voter that is not connected may go, even if others are unhealthy. */
+    /** Spec M-7 c to e: a disconnected voter may be removed even if others are unhealthy. */
     private @Nullable EtcdError remove(long memberId, List<Member> members, List<Member> voters) {
         boolean learner = members.stream().anyMatch(member -> member.getID() == memberId && member.getIsLearner());
         if (learner) return null;
@@ -70,13 +71,13 @@ final class ReconfigurationChecks {
         return voters / 2 + 1;
     }
 
-    /** Spec M-2: how many of these members have published themselves. */
+    /** Spec M-2: counts the members that have published their attributes. */
     private static int started(List<Member> members) {
         return (int)
                 members.stream().filter(member -> !member.getName().isEmpty()).count();
     }
 
-    /** How many of these voters are healthy, this member included if it votes. */
+    /** Counts the healthy voters, including this member if it is one. */
     private int healthy(List<Member> voters) {
         Set<Long> others = new HashSet<>();
         for (var voter : voters) others.add(voter.getID());

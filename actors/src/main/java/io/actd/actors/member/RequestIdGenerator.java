@@ -3,8 +3,8 @@ package io.actd.actors.member;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Creates ids that no other request of any member has (spec FM-41): 16 bits of the member id, 40 bits of the start time in
- * milliseconds, then a count that may overflow into the time.
+ * Generates request IDs that are unique across members and restarts (spec FM-41): 16 bits of the member ID, 40 bits of
+ * the start time in milliseconds, then a counter that may overflow into the time.
  */
 final class RequestIdGenerator {
     private static final long LOW_48 = (1L << 48) - 1;

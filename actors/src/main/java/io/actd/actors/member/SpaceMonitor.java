@@ -15,15 +15,16 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Watches the free space on the disks of store and log. Below the reserve it raises NOSPACE for this member, as for an
- * exceeded quota, and raises it again if the operator disarms it too early. Reads, deletes, compactions and revocations go on
- * in the remaining space. Writes go on once there is space again and the operator has disarmed the alarm (spec MT-7).
+ * Monitors the free space on the disks of the store and the WAL. Below the reserve it raises NOSPACE for this member,
+ * as for an exceeded quota, and raises it again if the operator disarms it too early. Reads, deletes, compactions and
+ * revocations continue in the remaining space. Writes resume once there is space again and the operator has disarmed
+ * the alarm (spec MT-7).
  *
- * <p>It does the same when the replicated state exceeds its part of this member's heap. Members check that limit before they propose,
- * so this happens if other members have larger heaps.
+ * <p>It also raises the alarm when the replicated state exceeds its memory budget on this member. Members check that
+ * budget before they propose, so this happens only if peers have larger heaps.
  *
- * <p>Sender: its own timer. One proposal at a time. On failure, such as a file system that does not answer, it is restarted
- * after ever longer pauses, and loses nothing of importance. Asking a file system may block, so it runs on the blocking
+ * <p>Sender: its own timer. Limits: one proposal at a time. On failure, such as an I/O error from the file system, it
+ * is restarted with backoff and loses no important state. File system calls may block, so it runs on the blocking
  * dispatcher.
  */
 final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> {
@@ -33,7 +34,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
         INSTANCE
     }
 
-    /** The proposal was answered or refused. If there is still no alarm, the next look tries again. */
+    /** The proposal has completed. If the alarm is still not active, the next tick retries. */
     private enum AlarmProposed implements Command {
         INSTANCE
     }
@@ -41,10 +42,10 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
     /** Short enough that a fast disk writes only a fraction of the default reserve meanwhile. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
-    /** LevelDB ends the member if it can not write its tables, which take up to half of this. */
+    /** The member exits if LevelDB cannot write its tables, which need up to half of this. */
     private static final long MIN_RESERVE_BYTES = 128L << 20;
 
-    /** Restarts after ever longer pauses, because a failing file system need not be asked all the time. */
+    /** Restarts with exponential backoff, so that a failing file system is not polled constantly. */
     static final SupervisorStrategy ON_FAILURE =
             SupervisorStrategy.restartWithBackoff(INTERVAL, Duration.ofMinutes(1), 0);
 
@@ -62,7 +63,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
             MemberConfig config,
             Disk disk) {
         super(context);
-        context.setLoggerName(SpaceMonitor.class); // otherwise a timer chooses the name
+        context.setLoggerName(SpaceMonitor.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
         this.disk = disk;
         this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
@@ -94,7 +95,9 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
             if (!wasLow) logLowSpace(directory, usable);
         }
         if (wasLow && !lowOnSpace) {
-            getContext().getLog().info("there is space again; writes are back once the NOSPACE alarm is disarmed");
+            getContext()
+                    .getLog()
+                    .info("free disk space is above the reserve again; writes resume once alarm NOSPACE is disarmed");
         }
         var state = member.memory().of(Budget.STATE);
         boolean heapFull = state.usedBytes() > state.limitBytes();
@@ -108,7 +111,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
         try {
             return disk.usableBytes(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot tell how much space is left in " + directory, e);
+            throw new UncheckedIOException("cannot determine the free space in " + directory, e);
         }
     }
 

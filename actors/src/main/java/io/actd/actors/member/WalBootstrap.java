@@ -12,8 +12,8 @@ import io.actd.raft.Payload;
 import java.util.ArrayList;
 
 /**
- * Creates the log of a new member. In a new cluster it holds one committed conf change per initial member, so that every
- * member starts from the same entries (spec FM-20, FM-36). A joining member gets all entries from the leader.
+ * Creates the WAL of a new member. In a new cluster it holds one committed conf change per initial member, so that
+ * every member starts from the same entries (spec FM-20, FM-36). A joining member gets all entries from the leader.
  */
 final class WalBootstrap {
     private static final long FIRST_TERM = 1;
@@ -21,8 +21,8 @@ final class WalBootstrap {
     private WalBootstrap() {}
 
     /**
-     * Creates the log durably, with its founding entries. From then on each start is a restart. If the process ends earlier,
-     * there is no log, and the next start is a first start again.
+     * Creates the WAL durably, with its initial entries. From then on each start is a restart. If the process crashes
+     * earlier, there is no WAL, and the next start is a first start again.
      */
     static Wal createLog(MemberConfig config, Environment environment, WalOptions options) {
         var metadata = new WalMetadata(config.self().getID(), config.clusterId());

@@ -1,4 +1,4 @@
-/** One member: its guardian, its parts, and the door that the API layer uses. */
+/** One member: its guardian, its housekeeping actors, and the facade that the API layer calls. */
 @NullMarked
 package io.actd.actors.member;
 

@@ -104,7 +104,7 @@ final class Dialer {
     private static final class ResponseHandler<T> extends SimpleChannelInboundHandler<ByteBuf> {
         private final CompletableFuture<T> result;
         private final BiFunction<Channel, HandshakeResponse, T> onResponse;
-        /** Until then the server is not verified. */
+        /** False until the server is verified and the request is sent. */
         private volatile boolean requested;
 
         ResponseHandler(CompletableFuture<T> result, BiFunction<Channel, HandshakeResponse, T> onResponse) {

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * {@link TooLongFrameException} if it does not, and {@link CorruptedFrameException} for a wrong checksum.
  */
 final class FrameDecoder extends LengthFieldBasedFrameDecoder {
-    /** The longest command fits in. */
+    /** Large enough for the largest command. */
     static final int MAX_MESSAGE_BYTES = PeerMessage.MAX_COMMAND_BYTES + (1 << 20);
 
-    /** A handshake request with the most and longest peer URLs fits in. */
+    /** Large enough for a handshake request with the maximum number and length of peer URLs. */
     static final int SMALL_FRAME_BYTES = 64 << 10;
 
     /** One permit for each byte. */

@@ -19,13 +19,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends this member's messages to one other member, on a {@link StreamChannel} and a {@link PipelineChannel} (ADR 15).
+ * Sends this member's messages to one peer, on a {@link StreamChannel} and a {@link PipelineChannel} (ADR 15).
  *
- * <p>It keeps dialing the peer's URLs in turn, and also uses the connections that the peer dials. So two members can talk as long as one
- * of them can reach the other. All connections must lead to the same process; the process at the peer's URLs has precedence.
+ * <p>It dials the peer's URLs round-robin, and also uses the connections that the peer dials. So two members can
+ * communicate as long as one of them can reach the other. All connections must lead to the same process; the process at
+ * the peer's URLs has precedence.
  *
- * <p>Without a connection, messages wait until the next attempt to dial fails. Then they are reported as unsent, like those for which a
- * channel has no room. On failure: resumed, which costs one message.
+ * <p>Without a connection, messages are queued until the next dial attempt fails. They are then reported as unsent,
+ * like those that overflow a channel. On failure: resumed, which loses one message.
  */
 final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
@@ -62,7 +63,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         void onConnected(Hello process);
     }
 
-    /** An attempt to dial, which may have succeeded. */
+    /** A pending or completed dial attempt. */
     private record Attempt(PeerUrl url, CompletableFuture<PeerConnection> result) {
         @Nullable
         PeerConnection connection() {

@@ -9,6 +9,7 @@ import java.util.List;
  * @param peerUrls its advertised peer URLs, at least one
  */
 public record PeerAddress(long memberId, List<String> peerUrls) {
+    /** Copies the URLs; throws {@link IllegalArgumentException} for ID 0 or an empty list. */
     public PeerAddress {
         peerUrls = List.copyOf(peerUrls);
         if (memberId == 0 || peerUrls.isEmpty()) {

@@ -13,11 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded queue of messages to one peer, with the connections that can carry them: the one that this member dialed and the one that it
- * accepted. Messages use the older connection, so they stay in order while it lives. Confined to its {@link Peer}.
+ * A bounded queue of messages to one peer, with the connections that can carry them: the one that this member dialed
+ * and the one that it accepted. Messages use the older connection, so they stay in order while it is open. Confined to
+ * its {@link Peer}.
  */
 abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
-    /** Messages up to this size are not limited in bytes, so that heartbeats get through. */
+    /** Messages up to this size are exempt from the byte limit, so that heartbeats get through. */
     private static final long SMALL_BYTES = 4 << 10;
 
     private record Queued(PeerMessage message, Envelope envelope) {}
@@ -64,8 +65,9 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
     }
 
     /**
-     * Sends the message, or queues it until there is a connection. Returns false if there is no room. A peer that does not read may
-     * fill half of the memory for all peers; a message of any size fits if almost nothing else waits.
+     * Sends the message, or queues it until there is a connection. Returns false if the channel is full. A peer that
+     * does not read may fill half of the memory budget for all peers; a message of any size is accepted if the queue is
+     * almost empty.
      */
     boolean offer(PeerMessage message, Envelope envelope) {
         int bytes = envelope.getSerializedSize();

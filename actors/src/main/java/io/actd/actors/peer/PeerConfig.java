@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The Pekko settings of a member's actor system, to put before all others. Those that do not depend on addresses are in
- * {@code peer.conf}. All members' systems must have the same name.
+ * Builds the Pekko settings of a member's actor system, which must override all other settings. Those that do not
+ * depend on addresses are in {@code peer.conf}. The actor systems of all members must have the same name.
  */
 public final class PeerConfig {
     private static final String ARTERY = "pekko.remote.artery.";

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to another member after the handshake request. It carries messages in both directions, whichever side dialed it, and hands
- * those it reads to the {@link PeerListener}. Both sides send an empty frame when they are idle, and close a silent connection.
+ * A connection to a peer after the handshake request. It carries messages in both directions, whichever side dialed it,
+ * and passes inbound messages to the {@link PeerListener}. Both sides send an empty frame when they are idle, and close
+ * a silent connection.
  */
 final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(1);
@@ -67,7 +68,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return connection;
     }
 
-    /** Completes the handshake, if that is still to do. Precedes the caller's later writes. */
+    /** Completes the handshake if it is still pending. Ordered before the caller's later writes. */
     void accept() {
         if (isOpen())
             channel.eventLoop().execute(() -> {

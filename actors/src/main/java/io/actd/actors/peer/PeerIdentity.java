@@ -1,10 +1,10 @@
 package io.actd.actors.peer;
 
 /**
- * The ids that a message to this member must carry.
+ * The IDs that a peer's handshake with this member must carry.
  *
- * @param clusterId messages with another id are refused. It is the id of the history, so that other histories of this
- *     cluster are refused too. In clusters founded before histories had ids it is the id of the cluster (ADR 8)
- * @param memberId messages to another member are refused
+ * @param clusterId the incarnation ID, so that other incarnations of this cluster are rejected too; in a cluster that
+ *     was bootstrapped without an incarnation ID, the cluster ID (ADR 8)
+ * @param memberId connections meant for another member are rejected
  */
 public record PeerIdentity(long clusterId, long memberId) {}

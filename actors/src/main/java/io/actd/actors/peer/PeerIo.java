@@ -25,7 +25,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
-/** The threads of the peer network. Clients' connections use none of them. */
+/** The threads of the peer network. They are not shared with client connections. */
 final class PeerIo implements AutoCloseable {
     /** From the start of a connection to its {@code HandshakeResponse}. */
     static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
@@ -72,7 +72,7 @@ final class PeerIo implements AutoCloseable {
         return new SslHandler(engine, handshakes);
     }
 
-    /** The text of an error for the log; shortened, because it may quote the bytes that a stranger sent. */
+    /** Returns an error's text for the log, truncated because it may quote untrusted input. */
     static String describe(Throwable error) {
         var text = error.getMessage() == null ? error.toString() : error.getMessage();
         return text.length() <= MAX_ERROR_CHARS ? text : text.substring(0, MAX_ERROR_CHARS) + "...";

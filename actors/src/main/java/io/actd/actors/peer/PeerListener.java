@@ -1,19 +1,21 @@
 package io.actd.actors.peer;
 
 /**
- * Receives the messages of other members, and reports of lost ones. Called on any thread, in order per peer and
- * channel; must not block.
+ * Receives messages from peers, and reports of lost messages. Called on any thread, in order per peer and channel; must
+ * not block.
  */
 public interface PeerListener {
-    /** A message arrived; its cluster, receiver and checksum are right. */
+    /** Called for each inbound message, after its cluster, receiver and checksum were verified. */
     void onMessage(PeerMessage message);
 
     /**
-     * A message to this peer was certainly lost, or the peer is known to be unreachable. Called at most a few times per
-     * second and peer. Messages may be lost without this call.
+     * Called when a message to this peer may have been lost, or the peer is unreachable; at most a few times per second
+     * and peer. Messages may also be lost without this call.
      */
     void onUnreachable(long peer);
 
-    /** This message never left the process. Messages that were in a socket when a connection broke are not reported. */
+    /**
+     * Called for a message that never left the process. Messages that were in a socket when it broke are not reported.
+     */
     default void onUnsent(PeerMessage message) {}
 }

@@ -9,15 +9,15 @@ import io.actd.raft.SnapshotMetadata;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message between members. Immutable; {@code from} and {@code to} are member ids. */
+/** A message between members. Immutable. */
 public sealed interface PeerMessage {
-    /** Sender. */
+    /** Returns the sender's member ID. */
     long from();
 
-    /** Receiver. */
+    /** Returns the receiver's member ID. */
     long to();
 
-    /** A message of the Raft rules. */
+    /** A message of the Raft core. */
     record Raft(Message message) implements PeerMessage {
         @Override
         public long from() {
@@ -30,9 +30,11 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Proposals that were passed on to the leader before and seem lost. The leader must not take them twice. */
+    /**
+     * Proposals that were forwarded to the leader before and appear to be lost. The leader must not append them twice.
+     */
     record RepeatedProposal(Message.ForwardedProposal proposal) implements PeerMessage {
-        /** True if the payloads fit into one message. Only then do they arrive all together or not at all. */
+        /** Returns true if the payloads fit into one message. Only then are they delivered atomically. */
         public static boolean fitsOneMessage(List<Payload> payloads) {
             long bytes = 0;
             for (var payload : payloads) bytes += payload.bytes().length + Integer.BYTES;
@@ -51,12 +53,12 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * One slice of a copy of the store, on the Pipeline channel.
+     * One chunk of a snapshot, sent on the Pipeline channel.
      *
-     * @param transferId id of this copy, chosen by the sender
-     * @param mark applied index, term and membership of the copy
-     * @param seq position of the slice, from 0
-     * @param last no slice follows
+     * @param transferId identifies the transfer; chosen by the sender
+     * @param metadata applied index, term and membership of the snapshot
+     * @param seq position of the chunk, from 0
+     * @param last whether this is the final chunk
      * @param bytes at most {@link #MAX_CHUNK_BYTES}
      */
     record SnapshotChunk(
@@ -68,32 +70,31 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A command must not be longer than this. A longer command fits into no message, and a leader with such a command
-     * in its log would try to send it for ever.
+     * Maximum size of a command. A larger one fits into no message, so a leader with it in its log would retry forever.
      */
     int MAX_COMMAND_BYTES = 255 << 20;
 
-    /** A longer batch of forwarded proposals is sent as several messages. A single proposal may be longer. */
+    /** A larger batch of forwarded proposals is split into several messages. A single proposal may be larger. */
     int MAX_FORWARDED_BYTES = 1 << 20;
 
-    /** A slice is never longer than this. */
+    /** Maximum size of the data in a {@link SnapshotChunk}. */
     int MAX_CHUNK_BYTES = 1 << 20;
 
     /**
-     * Tells the sender of a copy how much of it has arrived.
+     * Acknowledges snapshot chunks to their sender.
      *
-     * @param nextSeq the slice that the receiver wants next
-     * @param complete the copy arrived whole, was verified and is durable
-     * @param failure why the transfer is over, empty while it is not
+     * @param nextSeq the chunk that the receiver expects next
+     * @param complete whether the whole snapshot has arrived, was verified and is durable
+     * @param failure why the transfer was aborted; empty otherwise
      */
     record SnapshotAck(long from, long to, long transferId, long nextSeq, boolean complete, String failure)
             implements PeerMessage {}
 
     /**
-     * Tells that the sender is alive, to members that get no other message from it.
+     * Signals that the sender is alive, to members that get no other messages from it.
      *
-     * @param version of the sender's server; null if the sender does not tell
-     * @param peerUrls where the sender is reached; empty if it does not tell
+     * @param version the sender's server version; null if not reported
+     * @param peerUrls the sender's peer URLs; empty if not reported
      */
     record Alive(long from, long to, @Nullable ServerVersion version, List<String> peerUrls) implements PeerMessage {
         public Alive {
@@ -101,13 +102,13 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The sender stops in good order. This is its last message. */
+    /** The sender is shutting down gracefully. This is its last message. */
     record Leaving(long from, long to) implements PeerMessage {}
 
     /**
-     * The leader has no room for these commands, which the receiver passed on to it. They are in no log.
+     * The leader is overloaded and rejected these commands, which the receiver forwarded. They are in no log.
      *
-     * @param term the term in which they were passed on
+     * @param term the term in which they were forwarded
      */
     record ProposalsRejected(long from, long to, long term, List<Long> requestIds) implements PeerMessage {
         public ProposalsRejected {
@@ -116,29 +117,29 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A request that only the leader can answer.
+     * A request that only the leader can serve.
      *
-     * @param requestId unique among the sender's, also across restarts
-     * @param request encoded, see {@link LeaderRequestKind}
+     * @param requestId unique per sender, also across restarts
+     * @param request the encoded request; see {@link LeaderRequestKind}
      */
     record LeaderRequest(long from, long to, long requestId, LeaderRequestKind kind, ByteString request)
             implements PeerMessage {}
 
     /** The kinds of {@link LeaderRequest}. */
     enum LeaderRequestKind {
-        /** A {@code LeaseKeepAliveRequest}, answered with a {@code LeaseKeepAliveResponse}. */
+        /** A {@code LeaseKeepAliveRequest}; the response is a {@code LeaseKeepAliveResponse}. */
         KEEP_ALIVE,
-        /** A {@code LeaseTimeToLiveRequest}, answered with a {@code LeaseTimeToLiveResponse}. */
+        /** A {@code LeaseTimeToLiveRequest}; the response is a {@code LeaseTimeToLiveResponse}. */
         TIME_TO_LIVE,
-        /** A {@code MemberPromoteRequest}, answered with a {@code MemberListResponse}. */
+        /** A {@code MemberPromoteRequest}; the response is a {@code MemberListResponse}. */
         PROMOTE
     }
 
     /**
-     * The leader's answer to a {@link LeaderRequest}.
+     * The response to a {@link LeaderRequest}.
      *
-     * @param response encoded, empty if refused
-     * @param error null if answered
+     * @param response the encoded response; empty on failure
+     * @param error null on success
      */
     record LeaderResponse(
             long from,
@@ -147,23 +148,23 @@ public sealed interface PeerMessage {
             ByteString response,
             @Nullable EtcdError error) implements PeerMessage {}
 
-    /** Messages by which members find a corrupt store and replace it. */
+    /** Messages with which members detect and replace a corrupt store. */
     sealed interface CorruptionCheck extends PeerMessage {}
 
     /**
-     * Asks for the hash of the receiver's store.
+     * Requests the hash of the receiver's store.
      *
-     * @param revision the revision at which the hash is taken
-     * @param compactedRevision of the sender's store, -1 if none: only stores compacted alike have the same hash
-     * @param urgent the sender serves no clients until it has the answer
+     * @param revision the revision to hash at
+     * @param compactedRevision the sender's compacted revision, or -1; only equally compacted stores have the same hash
+     * @param urgent whether the sender serves no clients until it has the response
      */
     record HashRequest(long from, long to, long revision, long compactedRevision, boolean urgent)
             implements CorruptionCheck {}
 
     /**
-     * Answers {@link HashRequest}.
+     * The response to a {@link HashRequest}.
      *
-     * @param known false if the sender of this answer can not give the hash any more
+     * @param known false if the responder can no longer compute that hash
      */
     record HashResponse(long from, long to, long revision, long compactedRevision, boolean known, int hash)
             implements CorruptionCheck {}
@@ -171,6 +172,6 @@ public sealed interface PeerMessage {
     /** A majority of the members agrees on the hash at that revision, but the receiver's hash differs. */
     record HashMismatch(long from, long to, long revision) implements CorruptionCheck {}
 
-    /** The sender's store is corrupt: it needs the leader's store. */
+    /** The sender's store is corrupt, and it needs a snapshot from the leader. */
     record SnapshotRequest(long from, long to) implements CorruptionCheck {}
 }

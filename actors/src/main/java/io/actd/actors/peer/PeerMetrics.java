@@ -1,27 +1,32 @@
 package io.actd.actors.peer;
 
-/** Metrics of the messages between members (spec operations.md §8.3). Peers are member ids. Thread-safe and cheap. */
+/** Metrics of peer traffic (spec operations.md §8.3). Peers are identified by member ID. Thread-safe and cheap. */
 public interface PeerMetrics {
     /** Records nothing. */
     PeerMetrics NONE = new PeerMetrics() {};
 
+    /** Counts a message of this encoded size that was written to the socket. */
     default void sent(long peer, long bytes) {}
 
+    /** Counts a decoded message of this encoded size. */
     default void received(long peer, long bytes) {}
 
-    /** A message will not arrive: the peer's address is unknown, its queue is full, or the message is too long. */
+    /**
+     * Counts a message that will not arrive: the peer is unknown or unreachable, its queue is full, or the message is
+     * too large.
+     */
     default void sendFailed(long peer) {}
 
     /**
-     * A message or handshake was dropped: it was of another cluster, for another member, damaged, or of an unknown type.
+     * Counts a dropped message or handshake: from another cluster, for another member, corrupt, or of an unknown type.
      *
      * @param peer the sender; 0 for the handshake of an unknown member
      */
     default void receiveFailed(long peer) {}
 
-    /** This peer became reachable or unreachable. */
+    /** Records that this peer became reachable or unreachable. */
     default void reachable(long peer, boolean yes) {}
 
-    /** This member is no peer any more: forget whether it is reachable. */
+    /** Forgets the reachability of a member that is no longer a peer. */
     default void peerRemoved(long peer) {}
 }

@@ -6,15 +6,15 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 @FunctionalInterface
 public interface PeerNetwork {
     /**
-     * Connects this member to the others.
+     * Connects this member to its peers.
      *
-     * @param guardian the guardian of the member's actor system, calling from its own thread; actors that receive
-     *     become its children, and end with it
-     * @param self the ids of this member
-     * @param listener gets every message that arrives from now on
+     * @param guardian the context of the member's guardian, which calls from its own thread; the network's actors
+     *     become its children and stop with it
+     * @param self this member's IDs
+     * @param listener receives every message that arrives from now on
      */
     PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener);
 
-    /** For the only member of a cluster. */
+    /** The network of a single-member cluster. */
     PeerNetwork NONE = (guardian, self, listener) -> PeerTransport.NONE;
 }

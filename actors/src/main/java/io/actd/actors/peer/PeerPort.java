@@ -99,7 +99,7 @@ final class PeerPort {
     }
 
     private void reject(Channel channel, Throwable error) {
-        // A reset, as from a TCP health check, is not worth a line.
+        // A reset, as from a TCP health check, is not logged.
         if (channel.isOpen() && (error instanceof DecoderException || error instanceof SSLException)) {
             var remote = channel.remoteAddress();
             var subject = remote instanceof InetSocketAddress tcp ? tcp.getHostString() : "unix";

@@ -3,8 +3,8 @@ package io.actd.actors.peer;
 import java.util.Collection;
 
 /**
- * Sends messages to other members; {@link PeerListener} receives theirs. Messages arrive at most once, and in order per
- * peer and channel while a connection lives. Raft tolerates every loss. Safe for any thread.
+ * Sends messages to peers; {@link PeerListener} receives theirs. Messages arrive at most once, and in order per peer
+ * and channel while a connection stays open. Raft tolerates any loss. Thread-safe.
  */
 public interface PeerTransport {
     /**
@@ -20,13 +20,13 @@ public interface PeerTransport {
     void members(Collection<PeerAddress> members);
 
     /**
-     * Adds a member that {@link #members} did not name, at the address it gives itself. It joined by a change that this
-     * member has not applied yet. It may be the leader by now, and this member must answer it to get the log that names
-     * it. Holds until the next call of {@link #members}.
+     * Adds a member that {@link #members} did not list, at the address that it advertises. It joined by a change that
+     * this member has not applied yet. It may be the leader by now, and this member must respond to it to receive that
+     * change. Valid until the next call of {@link #members}.
      */
     void introduce(PeerAddress member);
 
-    /** For the only member of a cluster: drops every message. */
+    /** The transport of a single-member cluster; drops every message. */
     PeerTransport NONE = new PeerTransport() {
         @Override
         public void send(PeerMessage message) {}

@@ -19,7 +19,7 @@ record PeerUrl(boolean tls, String host, int port) {
     private static final Pattern TCP = Pattern.compile("(?i)http(s?)://(?:\\[([^]]+)]|([^:/\\[]*)):(\\d{1,5})");
     private static final Pattern UNIX = Pattern.compile("(?i)unix(s?):(?://)?(.+)");
 
-    /** Empty if the text is no peer URL; a membership may hold any text (spec M-9). */
+    /** Empty if the text is not a peer URL; a membership may hold any text (spec M-9). */
     static Optional<PeerUrl> parse(String text) {
         var unix = UNIX.matcher(text);
         if (unix.matches()) return Optional.of(new PeerUrl(!unix.group(1).isEmpty(), unix.group(2), -1));
@@ -29,7 +29,7 @@ record PeerUrl(boolean tls, String host, int port) {
         return Optional.of(new PeerUrl(!tcp.group(1).isEmpty(), host, Integer.parseInt(tcp.group(4))));
     }
 
-    /** Skips texts that are no peer URL. */
+    /** Skips texts that are not peer URLs. */
     static List<PeerUrl> parseAll(Collection<String> texts) {
         return texts.stream().flatMap(text -> parse(text).stream()).toList();
     }
@@ -57,7 +57,7 @@ record PeerUrl(boolean tls, String host, int port) {
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 
-    /** An IPv6 address in brackets. */
+    /** The host as written in a URI: an IPv6 address is in brackets. */
     String uriHost() {
         return host.contains(":") ? "[" + host + "]" : host;
     }

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * Logs warnings that could fill the log: for each subject at most one a minute, with the number of those left out.
- * Remembers the last {@value #MAX_SUBJECTS} subjects. Safe for any thread.
+ * Logs at most one warning per subject and minute, with the number of suppressed ones. Remembers the last
+ * {@value #MAX_SUBJECTS} subjects. Thread-safe.
  */
 final class RateLimitedLogger {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();

@@ -29,12 +29,12 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the Pekko cluster of the members and keeps a {@link Reachability} of it.
+ * Joins the members' Pekko cluster and tracks its {@link Reachability}.
  *
- * <p>A member announces its address when it connects; until then the address is derived from its peer URLs. The seed nodes are the
- * addresses of the members, the lowest member id first. That member founds the Pekko cluster
- * if it finds none. A peer that becomes unreachable is reported to the {@link PeerListener} as lost, no more. A node is
- * downed only if it is also no member any more and stays unreachable for a while.
+ * <p>A member announces its address when it connects; until then the address is derived from its peer URLs. The seed
+ * nodes are the members' addresses, lowest member ID first. That member bootstraps the Pekko cluster if it finds none.
+ * An unreachable peer is only reported to the {@link PeerListener}. A node is downed only if it has also been removed
+ * from the membership and stays unreachable for a while.
  */
 final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMonitor.Command> {
     sealed interface Command {}
@@ -76,7 +76,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             PeerListener listener,
             PeerMetrics metrics) {
         super(context);
-        context.setLoggerName(ReachabilityMonitor.class); // with timers the logger would get another name
+        context.setLoggerName(ReachabilityMonitor.class); // otherwise the logger is named after the timer scheduler
         this.selfId = selfId;
         this.timers = timers;
         this.onChange = onChange;
@@ -196,7 +196,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private void onForget(UniqueAddress removed) {
         if (!unreachable.contains(removed) || peers.containsValue(removed.address())) return;
-        getContext().getLog().info("{} is no member any more and unreachable: forgotten", removed.address());
+        getContext().getLog().info("downing {} in Pekko Cluster: it was removed and is unreachable", removed.address());
         cluster.manager().tell(new Down(removed.address()));
     }
 

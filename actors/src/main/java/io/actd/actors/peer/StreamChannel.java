@@ -14,7 +14,7 @@ final class StreamChannel extends PeerChannel {
         this.fallback = fallback;
     }
 
-    /** A connection was lost, or could not be opened. */
+    /** Records that a connection was lost or could not be opened. */
     void failed() {
         failed = true;
     }

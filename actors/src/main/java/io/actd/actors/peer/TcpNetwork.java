@@ -48,8 +48,10 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private volatile @Nullable TcpTransport transport;
 
     /**
-     * @param onOtherIncarnation gets the peer URLs of each member that is rejected because it belongs to another history, a few times
-     *     per second; must not block
+     * Creates the network and its threads, which {@link #close} stops.
+     *
+     * @param onOtherIncarnation receives the peer URLs of each member that is rejected because it belongs to another
+     *     cluster incarnation, a few times per second; must not block
      */
     public TcpNetwork(
             PeerMetrics metrics, Environment environment, TlsProvider tls, Consumer<List<String>> onOtherIncarnation) {
@@ -114,7 +116,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
             open.accept(channel, request);
             return;
         }
-        // Any process can claim any ID, and each ID would cost a series of the metric and a line in the log.
+        // Any process can claim any ID, and each ID would add a time series and a log line.
         long known = open.isPeer(sender.getMemberId()) ? sender.getMemberId() : 0;
         metrics.receiveFailed(known);
         var member = Long.toHexString(sender.getMemberId());
@@ -148,7 +150,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     }
 
     /**
-     * Asks the process at that URL about its cluster. Fails if it cannot be reached, or does not respond within the timeout.
+     * Asks the process at that URL to describe its cluster. Fails if it is unreachable or does not respond in time.
      *
      * @param onConnected runs on any thread when the socket is open
      */
@@ -209,7 +211,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         return opened;
     }
 
-    /** The other members as the Pekko cluster sees them now. */
+    /** Returns Pekko Cluster's current view of the peers. */
     public Reachability reachability() {
         return reachability;
     }

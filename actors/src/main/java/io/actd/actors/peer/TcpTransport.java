@@ -20,13 +20,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * Keeps a {@link Peer} actor for each other member, by member ID, and gives it messages and accepted connections. Thread-safe.
+ * Keeps a {@link Peer} actor for each peer, by member ID, and passes it messages and accepted connections. Thread-safe.
  *
- * <p>A connection from an unknown member ID is read, because that member may have joined while this one was away. Nothing is sent to it
- * until it is {@linkplain #introduce introduced}.
+ * <p>A connection from an unknown member ID is read, because that member may have joined while this one was down.
+ * Nothing is sent to it until it is {@linkplain #introduce introduced}.
  */
 final class TcpTransport implements PeerTransport, Peer.Connector {
-    /** Once so many peers are known, members that introduce themselves are ignored. */
+    /** With this many known peers, further introductions are ignored. */
     private static final int MAX_PEERS = 64;
 
     /** Connections from unknown member IDs; a further one closes the oldest. */
@@ -36,7 +36,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
     private final ActorSystem<?> system;
     private final Dialer dialer;
     private final ActorRef<ReachabilityMonitor.Command> reachabilityMonitor;
-    /** Changed with the lock on {@code this} held, like all that follows. */
+    /** Modified under the lock on {@code this}, like all fields below. */
     private final Map<Long, ActorRef<Peer.Command>> peers = new ConcurrentHashMap<>();
 
     private final Set<PeerConnection> accepted = new LinkedHashSet<>();
@@ -124,7 +124,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
                 List.copyOf(peers.keySet()).stream().map(this::stop).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Takes over a connection whose request has the right history and receiver. Event loop only. */
+    /** Takes over a connection whose request has the right incarnation and receiver. Event loop only. */
     synchronized void accept(Channel channel, OpenChannel request) {
         var response = HandshakeResponse.newBuilder().setResponder(hello).build();
         var connection = PeerConnection.of(channel, request.getSender(), request.getType(), response, context);

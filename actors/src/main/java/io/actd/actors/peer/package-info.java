@@ -8,8 +8,8 @@
  *        │ PeerMessage                                                   ▲ PeerMessage
  *   TcpTransport                                                    PeerListener
  *        │                                                               │
- *   Peer (an actor) ─┬─ StreamChannel ─── Connection ══ Netty ══ Connection
- *                    └─ PipelineChannel ─ Connection ══ Netty ══ Connection
+ *   Peer (an actor) ─┬─ StreamChannel ─── PeerConnection ══ Netty ══ PeerConnection
+ *                    └─ PipelineChannel ─ PeerConnection ══ Netty ══ PeerConnection
  *
  *   ReachabilityMonitor ◀── Pekko Cluster ◀── Artery ◀── ArteryRelay ◀── PeerPort
  * </pre>

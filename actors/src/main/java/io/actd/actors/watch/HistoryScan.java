@@ -7,31 +7,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads one page of history for several watches of a stream that are about equally far behind. Immutable. It blocks, so
- * it runs on a thread for blocking work.
+ * Reads one page of history for several watches of a stream that lag by about the same amount. Immutable. It blocks, so
+ * it runs on the blocking executor.
  *
- * @param cursors the watches, and from which revision each must read
- * @param maxBytes heap for the events of all parts together, previous pairs included
+ * @param cursors the watches, each with the revision to read from
+ * @param maxBytes heap limit for the events of all cursors together, including previous key-values
  */
 record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
     /** @param from lowest revision whose events the watch still needs */
     record Cursor(WatchSpec spec, long from) {}
 
     /**
-     * The events found.
+     * The result of a scan.
      *
-     * @param storeRevision store revision when reading began: headers carry it (spec W-16)
-     * @param compacted the store refused to read; parts that need a revision below {@code compactedRevision} can not go
-     *     on
-     * @param selected for each part, in order; empty if the store refused
+     * @param storeRevision store revision when the scan started, for the response headers (spec W-16)
+     * @param compacted whether the read failed because of a compaction; cursors below {@code compactedRevision} cannot
+     *     continue
+     * @param selected one element per cursor, in order; empty if {@code compacted}
      */
     record Result(long storeRevision, boolean compacted, long compactedRevision, List<Selected> selected) {}
 
     /**
-     * The events for the client of one part.
+     * The events for one cursor.
      *
      * @param nextRevision all revisions below this one were read
-     * @param nextIsLarge that revision is too large for a page
+     * @param nextIsLarge whether that revision is too large for a page
      */
     record Selected(List<Event> events, long bytes, long nextRevision, boolean nextIsLarge) {}
 
@@ -51,7 +51,7 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
         return new Result(to, false, 0, selected);
     }
 
-    /** Takes whole revisions while they fit into {@code capacity}. */
+    /** Selects whole revisions while they fit into {@code capacity} bytes. */
     private Selected select(Cursor cursor, HistoryPage page, long capacity, MvccStore store) {
         var spec = cursor.spec();
         var events = new ArrayList<Event>();

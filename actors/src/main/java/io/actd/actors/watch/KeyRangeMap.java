@@ -17,7 +17,7 @@ final class KeyRangeMap<V> {
     /*
      * Single keys are in a hash map. Real ranges are in a treap ordered by (start, end); each node knows the highest end
      * below it, so a search leaves out every subtree that ends before the key. Priorities are a hash of a counter:
-     * the shape depends on the history of calls only, never on chance.
+     * the shape depends only on the sequence of calls, so it is deterministic.
      */
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -26,7 +26,7 @@ final class KeyRangeMap<V> {
     private long inserted;
     private int ranges;
 
-    /** A range; an {@code end} of null is no upper end. */
+    /** A range; a null {@code end} means unbounded. */
     private static final class Node<V> {
         final ByteString start;
         final @Nullable ByteString end;
@@ -38,7 +38,7 @@ final class KeyRangeMap<V> {
 
         @Nullable
         Node<V> right;
-        /** Highest end in this subtree, null if a range in it has no upper end. */
+        /** Highest end in this subtree; null if a range in it is unbounded. */
         @Nullable
         ByteString highestEnd;
 
@@ -59,7 +59,7 @@ final class KeyRangeMap<V> {
         return size() == 0;
     }
 
-    /** The value of exactly this range, made if there is none. */
+    /** Returns the value of exactly this range, creating it if absent. */
     V computeIfAbsent(KeyRange range, Supplier<V> make) {
         if (range.isSingle()) return singles.computeIfAbsent(range.key(), key -> make.get());
         var match = find(range.key(), endOf(range));

@@ -4,9 +4,7 @@ import io.actd.actors.watch.WatchStream.Delivery;
 import io.actd.persistence.mvcc.RevisionEvents;
 import java.util.List;
 
-/**
- * Live deliveries that a stream keeps for watches that are still reading history. Bounded for the stream as a whole.
- */
+/** Buffers live deliveries for watches that are still reading history. The bound applies to the whole stream. */
 final class LiveEventBuffer {
     private final WatchSettings settings;
     private int count;
@@ -16,7 +14,7 @@ final class LiveEventBuffer {
         this.settings = settings;
     }
 
-    /** False if there is no room. */
+    /** Buffers a delivery; returns false if the buffer is full. */
     boolean offer(Watcher watch, Delivery delivery) {
         long size = heapBytes(delivery);
         if (count >= settings.heldDeliveries() || bytes + size > settings.fairShare(settings.heldBytes())) return false;
@@ -31,7 +29,7 @@ final class LiveEventBuffer {
         return delivery.bytes() + (long) delivery.events().size() * RevisionEvents.EVENT_OVERHEAD_BYTES;
     }
 
-    /** Takes out the deliveries held for a watch, in order. */
+    /** Removes and returns the deliveries buffered for a watch, in order. */
     List<Delivery> drain(Watcher watch) {
         var taken = List.copyOf(watch.held);
         watch.held.clear();
@@ -43,7 +41,7 @@ final class LiveEventBuffer {
         return taken;
     }
 
-    /** The stream has ended. */
+    /** Releases the memory when the stream stops. */
     void close() {
         settings.budget().release(bytes);
         bytes = 0;

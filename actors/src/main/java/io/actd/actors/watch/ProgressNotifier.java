@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.function.Consumer;
 
 /**
- * Tells the client of one stream how far its watches have come (spec W-21 to W-24). The hub is asked first, because its
- * answer comes after every event up to the revision it names. Part of the {@link WatchStream}.
+ * Sends the progress notifications of one {@link WatchStream} (spec W-21 to W-24). It queries the hub first, because
+ * the hub's response arrives after every event up to the revision that it reports.
  */
 final class ProgressNotifier {
     private final Collection<Watcher> watches;
@@ -14,8 +14,8 @@ final class ProgressNotifier {
     private final Consumer<Boolean> queryHub;
 
     /**
-     * @param watches of the stream, a live view
-     * @param queryHub asks the hub up to which revision it has published; true if the client asked for progress
+     * @param watches a live view of the stream's watches
+     * @param queryHub requests the hub's published revision; the argument is true for a client's progress request
      */
     ProgressNotifier(
             Collection<Watcher> watches, WatchSource source, ResponseQueue outgoing, Consumer<Boolean> queryHub) {
@@ -25,20 +25,23 @@ final class ProgressNotifier {
         this.queryHub = queryHub;
     }
 
-    /** The client asks. False if it gets no answer: no watch, or one that is not caught up (spec W-23). */
+    /**
+     * Handles a progress request. Returns false if it gets no response: there is no watch, or an unsynced one (spec
+     * W-23).
+     */
     boolean onRequest() {
         boolean synced = !watches.isEmpty() && watches.stream().allMatch(w -> w.state == Watcher.State.LIVE);
         if (synced) queryHub.accept(true);
         return synced;
     }
 
-    /** The answer to {@link #onRequest}; none if a watch fell behind meanwhile. */
+    /** Responds to the request of {@link #onRequest}, unless a watch has become unsynced since. */
     void respond(long revision) {
         boolean complete = !watches.isEmpty() && watches.stream().allMatch(watch -> watch.isCompleteAt(revision));
         if (complete) outgoing.add(WatchResponses.progress(source.headers().at(revision), WatchSpec.NO_ID));
     }
 
-    /** Spec W-21: a watch that got no event for a whole period is due for a progress note. */
+    /** Spec W-21: a watch that got no event for a whole interval is due for a progress notification. */
     void tick() {
         boolean any = false;
         for (var watch : watches) {

@@ -7,19 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The answers of one stream on their way to its client: in order, one batch at a time. Callers check {@link #hasCapacity}
- * before they add events. Answers to requests are bounded by the requests.
+ * Queues the responses of one stream, and sends them in order, one batch at a time. Callers check {@link #hasCapacity}
+ * before they add events. Responses to requests are bounded by the number of requests.
  */
 final class ResponseQueue {
     private final WatchResponseSink sink;
     private final WatchSettings settings;
     private List<WatchResponse> queue = new ArrayList<>();
     private long bytes;
-    /** True from a batch given to the outlet until it is delivered. */
+    /** True from sending a batch to the sink until it is delivered. */
     private boolean busy;
 
     private long deliveringBytes;
-    /** True while a large revision has the outlet to itself: clients expect the fragments of a response in a row. */
+    /**
+     * True while a large revision has exclusive use of the sink: clients expect a response's fragments to be
+     * contiguous.
+     */
     private boolean paused;
 
     ResponseQueue(WatchResponseSink sink, WatchSettings settings) {
@@ -27,7 +30,7 @@ final class ResponseQueue {
         this.settings = settings;
     }
 
-    /** How many more answers may be queued. */
+    /** Returns how many more responses may be queued. */
     int capacity() {
         return bytes >= settings.fairShare(settings.queuedBytes())
                 ? 0
@@ -46,14 +49,14 @@ final class ResponseQueue {
         settings.budget().acquire(size);
     }
 
-    /** Adds one answer with events, in pieces if it is large and its client can put them together (spec W-18). */
+    /** Adds a response with events, fragmented if it is large and the client allows that (spec W-18). */
     void addEvents(WatchResponse response, boolean mayFragment) {
         boolean large = response.getSerializedSize() >= settings.fragmentBytes() && response.getEventsCount() > 1;
         if (mayFragment && large) fragments(response).forEach(this::add);
         else add(response);
     }
 
-    /** Whether the outlet has been given every response that was added. */
+    /** Returns whether every added response has been sent to the sink. */
     boolean isFlushed() {
         return queue.isEmpty();
     }
@@ -67,25 +70,25 @@ final class ResponseQueue {
         paused = now;
     }
 
-    /** Hands a response to the outlet ahead of the queue. The outlet must not be busy. */
+    /** Sends a response ahead of the queue. The sink must not be busy. */
     void send(StoredResponse response) {
         busy = true;
         sink.sendStored(response);
     }
 
-    /** The outlet took the last batch. */
+    /** Records that the sink has delivered the last batch. */
     void onDelivered() {
         busy = false;
         settings.budget().release(deliveringBytes);
         deliveringBytes = 0;
     }
 
-    /** The stream has ended, and its outlet with it. */
+    /** Releases the memory when the stream stops. */
     void close() {
         settings.budget().release(bytes + deliveringBytes);
     }
 
-    /** Hands everything queued to the outlet if it is free. */
+    /** Sends all queued responses if the sink is idle. */
     void flush() {
         if (busy || paused || queue.isEmpty()) return;
         var batch = queue;

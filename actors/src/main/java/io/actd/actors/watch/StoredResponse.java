@@ -14,15 +14,15 @@ import java.util.List;
  * if the store no longer has the events; the RPC must then fail.
  */
 public final class StoredResponse {
-    /** The position after the last slice. */
+    /** The position after the last chunk. */
     public static final int END = RevisionReader.END;
 
     /**
-     * Some events of the response.
+     * Consecutive events of the response.
      *
-     * @param events may be empty before the end
+     * @param events may be empty even if more chunks follow
      * @param sub the sub revision of the first event, if there is one
-     * @param next position of the next slice, or {@link #END}
+     * @param next position of the next chunk, or {@link #END}
      */
     public record Chunk(List<Event> events, int sub, int next) {}
 
@@ -55,7 +55,7 @@ public final class StoredResponse {
         return extent.events();
     }
 
-    /** The position of the first slice. */
+    /** Returns the position of the first chunk. */
     public int start() {
         return extent.firstSub();
     }
@@ -70,7 +70,7 @@ public final class StoredResponse {
         return new Chunk(reader.events(wanted), sub, page.nextSub() > extent.lastSub() ? END : page.nextSub());
     }
 
-    /** The whole response, in {@link #sizeBytes} of heap and more. */
+    /** Reads the whole response into memory, which needs more than {@link #sizeBytes} of heap. */
     public WatchResponse readAll() {
         var whole = head.toBuilder();
         for (int position = start(); position != END; ) {

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 final class UnsyncedWatchers {
     private final WatchSettings settings;
     private final Set<Watcher> unsynced = new LinkedHashSet<>();
-    /** The watches whose next revision is too large for a page. They take turns, and are not in {@link #unsynced}. */
+    /** The watches whose next revision is too large for a page, in FIFO order. They are not in {@link #unsynced}. */
     private final Set<Watcher> beforeLarge = new LinkedHashSet<>();
-    /** The watches for which a page is being read, in the order of its parts; null if no page is. */
+    /** The watches for which a page is being read, in the order of its cursors; null if there is no such page. */
     private @Nullable List<Watcher> reading;
-    /** Taken from the memory of all streams for that page. */
+    /** Memory reserved for that page in the budget that all streams share. */
     private long pageBytes;
 
     UnsyncedWatchers(WatchSettings settings) {
@@ -50,7 +50,7 @@ final class UnsyncedWatchers {
         return beforeLarge.isEmpty() ? null : beforeLarge.iterator().next();
     }
 
-    /** The next page, for watches that are about equally far behind; null if there is none to read now. */
+    /** Starts the next page, for watches that lag by about the same amount; null if none can be read now. */
     @Nullable
     HistoryScan beginPage(int maxWatches) {
         if (reading != null || unsynced.isEmpty() || maxWatches <= 0) return null;
@@ -70,8 +70,8 @@ final class UnsyncedWatchers {
     }
 
     /**
-     * A watch that holds live events comes first, so that they do not become too many. Otherwise the watch that has
-     * waited longest.
+     * Prefers a watch that buffers live events, to keep the buffer small; otherwise picks the one that has waited
+     * longest.
      */
     private Watcher mostUrgent() {
         for (var watch : unsynced) {
@@ -80,7 +80,7 @@ final class UnsyncedWatchers {
         return unsynced.iterator().next();
     }
 
-    /** The page is read: returns its watches in the order of its parts. Some may have been cancelled meanwhile. */
+    /** Completes the page and returns its watches in the order of its cursors. Some may have been canceled since. */
     List<Watcher> endPage() {
         if (reading == null) throw new IllegalStateException("no page was being read");
         var done = reading;
@@ -89,7 +89,7 @@ final class UnsyncedWatchers {
         return done;
     }
 
-    /** Returns the memory for the page that is being read, if there is one. */
+    /** Releases the memory for the page that is being read, if there is one. */
     void releasePage() {
         settings.budget().release(pageBytes);
         pageBytes = 0;

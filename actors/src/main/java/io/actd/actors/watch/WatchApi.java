@@ -2,8 +2,8 @@ package io.actd.actors.watch;
 
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The door to the watches of a member. */
+/** The watch interface of a member. */
 public interface WatchApi {
-    /** Takes {@link WatchHub.Open} for each new stream of watches. */
+    /** Returns the hub, which expects a {@link WatchHub.Open} for each new Watch RPC. */
     ActorRef<WatchHub.Command> watchHub();
 }

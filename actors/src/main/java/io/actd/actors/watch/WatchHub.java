@@ -26,53 +26,51 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Routes each revision's events to the streams whose key ranges they touch. A watch that joined when the hub had
- * published P gets every event above P, in order, each once, until it leaves or its stream is told that it lags.
+ * published revision P gets every event above P, in order and exactly once, until it leaves or its stream is notified
+ * that it lags.
  *
- * <p>Senders: the applier sends {@link Published} before it answers the writer, so that a watch created after that
- * answer does not get the write (spec W-5). It also sends {@link Restored}. The API layer sends {@link Open}, and the
+ * <p>Senders: the applier sends {@link Published} before it responds to the writer, so that a watch created after that
+ * response does not get the write (spec W-5). It also sends {@link Restored}. The API layer sends {@link Open}. The
  * streams, which are children of the hub, send the rest.
  *
- * <p>Bounds: a stream may leave a limited number of live messages unhandled, in number and in bytes. At the limit all
- * its watches leave the live path, and the stream is told from which revision on it has to read history (spec W-32).
- * The same happens to all streams at a revision whose events are omitted, or if routing it would take too much memory.
- * The hub never waits for a slow stream.
+ * <p>Bounds: the unacknowledged live messages of a stream are limited in number and in bytes. At the limit all its
+ * watches become unsynced, and the stream is notified of the revision from which it must read history (spec W-32). The
+ * same happens to all streams at a revision whose events are omitted, or whose routing would need too much memory. The
+ * hub never waits for a slow stream.
  *
- * <p>Failures: if the hub fails, it ends all streams with an error that clients retry, and starts again at the store's
- * revision. If a stream fails, its RPC ends the same way.
+ * <p>Failures: if the hub fails, it fails all streams with an error that clients retry, and restarts at the store's
+ * revision. If a stream fails, its RPC fails with the same error.
  */
 public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** Messages to the hub. */
     public sealed interface Command {}
 
-    /** The applier: these revisions are applied and readable, ascending, without gap. */
+    /** From the applier: these revisions are applied and readable. They are ascending and contiguous. */
     public record Published(List<RevisionEvents> revisions) implements Command {}
 
     /**
-     * The applier: a snapshot replaced the store, which is at this revision now. Watches stay and read what they missed
+     * From the applier: a snapshot at this revision has replaced the store. Watches remain, and read what they missed
      * from history (spec W-31).
      */
     public record Restored(long revision) implements Command {}
 
-    /** A client opened a Watch RPC: make its stream. The hub is the stream's parent. */
+    /** From the API layer: spawns the stream of a new Watch RPC, and completes {@code opened} with it. */
     public record Open(WatchResponseSink sink, CompletableFuture<ActorRef<WatchStream.Command>> opened)
             implements Command {}
 
-    /**
-     * A stream: send me the live events of this range under this number, and tell me the last revision published
-     * before.
-     */
+    /** From a stream: registers a key range under this number. The response is {@link WatchStream.Joined}. */
     record Join(ActorRef<WatchStream.Command> stream, long number, KeyRange range) implements Command {}
 
-    /** A stream: send no more events for this number. */
+    /** From a stream: removes the registration with this number. */
     record Leave(ActorRef<WatchStream.Command> stream, long number) implements Command {}
 
-    /** A stream: this live message is handled. */
+    /** From a stream: acknowledges a live message. */
     record Handled(ActorRef<WatchStream.Command> stream, WatchStream.Live live) implements Command {}
 
-    /** A stream: tell me up to which revision I was sent all events. */
+    /** From a stream: requests the revision up to which it was sent all events. */
     record GetPublished(ActorRef<WatchStream.Command> stream, boolean manual) implements Command {}
 
-    /** A stream: the number of my watches, and how many of them are unsynced. */
+    /** From a stream: its number of watches, and how many of them are unsynced. */
     record WatcherCounts(ActorRef<WatchStream.Command> stream, int watches, int slowWatches) implements Command {}
 
     private static final long UNKNOWN = -1;
@@ -89,9 +87,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      */
     private long publishedRevision = UNKNOWN;
     /**
-     * [volatile] The store's revision as the applier last told it; monotonic. At first it may be behind
-     * {@link #publishedRevision}: the applier still reports revisions that were in the store when the first watch
-     * joined.
+     * [volatile] The store revision that the applier last reported; monotonic. At first it may be behind
+     * {@link #publishedRevision}, because the applier still reports revisions that were in the store when the first
+     * watch joined.
      */
     private long reportedRevision = UNKNOWN;
 
@@ -99,7 +97,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private int watches;
     private int slowWatches;
 
-    /** The behaviour, to be restarted if it fails. The member's state is first read when a client opens a stream. */
+    /**
+     * Creates the behavior, which should be restarted on failure. It first reads the member's state when a stream
+     * opens.
+     */
     public static Behavior<Command> create(ReadApi member, WatchSettings settings, MemberMetrics metrics) {
         return create(WatchSource.of(member), settings, metrics);
     }
@@ -169,7 +170,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         }
     }
 
-    /** One batch may always be under way, however large. */
+    /** One batch may always be in flight, however large. */
     private boolean hasCapacity(Subscriber subscriber) {
         return subscriber.unhandledMessages == 0
                 || (subscriber.unhandledMessages < settings.liveMessages()
@@ -226,8 +227,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     }
 
     /**
-     * Spec W-21: the period plus up to a tenth of it, so that streams do not all tick together. Multiples of the golden
-     * ratio are spread more evenly than random numbers.
+     * Spec W-21: the interval plus up to 10% of jitter, so that streams do not all tick together. Multiples of the
+     * golden ratio are spread more evenly than random numbers.
      */
     private Duration progressPeriod(long stream) {
         double cursor = (stream * GOLDEN_RATIO) % 1;
@@ -277,7 +278,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (failed) subscriber.sink.fail(EtcdError.STOPPED);
     }
 
-    /** Spec W-33: clients retry a stream that ends with UNAVAILABLE. */
+    /** Spec W-33: clients retry a stream that fails with UNAVAILABLE. */
     private void failAll() {
         subscribers.values().forEach(subscriber -> subscriber.sink.fail(EtcdError.STOPPED));
         subscribers.clear();

@@ -7,33 +7,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the answers of a stream for its client. Called by one stream actor; none of the methods blocks or throws.
+ * Delivers a stream's responses to its client. Called by one stream actor; no method may block or throw.
  *
- * <p>After {@link #send} or {@link #sendStored} nothing more is sent until the stream is told {@link WatchStream.Delivered}.
+ * <p>After {@link #send} or {@link #sendStored} the stream sends nothing more until it receives
+ * {@link WatchStream.Delivered}.
  */
 public interface WatchResponseSink {
+    /** Sends a non-empty batch of responses, in order. */
     void send(List<WatchResponse> responses);
 
     /**
-     * Sends a response that is too large to keep in memory. The default reads it at once, which suits only outlets whose watches are
-     * on single keys.
+     * Sends a response that is too large to keep in memory. The default reads it all at once, which suits only sinks
+     * that watch single keys.
      */
     default void sendStored(StoredResponse response) {
         send(List.of(response.readAll()));
     }
 
     /**
-     * A watch has ended, or its create request was refused. Called once for each create request that was not over the limit.
+     * Called when a watch is canceled or its create request is rejected: once for each create request that was not over
+     * the limit.
      *
      * @param keyBytes size of the key and the range end in that request
      */
     default void onReleased(int keyBytes) {}
 
-    /** Why the client may not watch these keys now, null if it may. */
+    /** Returns the error if the client may not watch these keys now, or null if it may. */
     default @Nullable EtcdError authorize(RangeRequest range) {
         return null;
     }
 
-    /** Ends the RPC with this status. */
+    /** Fails the RPC with this error. */
     void fail(EtcdError authorize);
 }

@@ -6,7 +6,7 @@ import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
 
-/** Builds the answers on a Watch stream. */
+/** Builds the responses of a Watch stream. */
 final class WatchResponses {
     private WatchResponses() {}
 

@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 /**
  * The state that watches read. The store is looked up at each use, because an installed snapshot replaces it.
  *
- * @param store history, previous pairs, the store revision
- * @param headers ids and term of this member (spec H-1)
- * @param blocking runs the reads of history
+ * @param store supplies the history, previous key-values and the store revision
+ * @param headers builds headers with this member's IDs and term (spec H-1)
+ * @param blocking runs the history reads
  */
 record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking) {
-    /** Reads from the store, and once more if the store was replaced meanwhile. */
+    /** Reads from the store, and retries if the store was replaced during the read. */
     <T> T read(Function<MvccStore, T> read) {
         while (true) {
             var seen = store.get();

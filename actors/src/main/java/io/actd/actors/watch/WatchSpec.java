@@ -32,15 +32,15 @@ record WatchSpec(
         boolean prevKv,
         boolean progressNotify,
         boolean fragment) {
-    /** The id in every refused creation (spec W-8). So no watch may have it. */
+    /** The ID in the response to a rejected create request (spec W-8), so no watch may use it. */
     static final long NO_ID = -1;
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     /**
-     * Why the watch can not be made, null if it can; in the order of spec W-8.
+     * Returns the first error in the order of spec W-8, or null if the watch can be created.
      *
-     * @param authorize why the client may not read a range, null if it may
+     * @param authorize returns the error if the client may not read a range, or null if it may
      */
     static @Nullable EtcdError validate(
             WatchCreateRequest create, Function<RangeRequest, @Nullable EtcdError> authorize, LongPredicate inUse) {
@@ -50,7 +50,7 @@ record WatchSpec(
         var range = rangeOf(create);
         if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return EtcdError.WATCH_RANGE_EMPTY;
         long id = create.getWatchId();
-        // Spec leases.md: an explicit -1 would be indistinguishable from a refusal.
+        // Spec leases.md: an explicit -1 would be indistinguishable from a rejection.
         if (id == NO_ID || (id != 0 && inUse.test(id))) return EtcdError.WATCH_DUPLICATE_ID;
         return null;
     }
@@ -69,7 +69,7 @@ record WatchSpec(
                 create.getFragment());
     }
 
-    /** The read whose rights a watch needs (spec A-26). */
+    /** Returns the read whose permission a watch requires (spec A-26). */
     private static RangeRequest asRead(WatchCreateRequest create) {
         return RangeRequest.newBuilder()
                 .setKey(create.getKey().isEmpty() ? ZERO : create.getKey())
@@ -83,8 +83,7 @@ record WatchSpec(
     }
 
     /**
-     * Selects the events for the client from those inside the range: filtered, and with previous pairs if it asked for
-     * them. May read the store.
+     * Applies the filters to events inside the range, and adds previous key-values if requested. May read the store.
      */
     List<Event> select(List<Event> events, MvccStore store) {
         if (puts && deletes && !prevKv) return events;
@@ -102,7 +101,7 @@ record WatchSpec(
         return event.getType() == Event.EventType.PUT ? puts : deletes;
     }
 
-    /** The heap that the result of {@link #select} would take. Reads no value. */
+    /** Returns the heap usage of the result of {@link #select}, without reading any value. */
     long heapBytes(List<Event> events, MvccStore store) {
         long bytes = 0;
         for (var event : events) {

@@ -29,22 +29,22 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Watch RPC of a client: its watches, their live events, their catch-up from history, their progress notes. Each
- * watch gets the events it asked for in order, each exactly once, without gap, until it is cancelled or compaction
- * overtakes it.
+ * One Watch RPC: its watches, their live events, their catch-up from history, and their progress notifications. Each
+ * watch gets its events in order, exactly once and without gaps, until it is canceled or its next revision is
+ * compacted.
  *
  * <p>Senders: the API layer sends {@link Request}, {@link Delivered} and {@link Closed}. The hub, which is the parent,
  * sends live events.
  *
- * <p>Bounds: the answers that wait for the outlet. At that limit no request is handled (their sender bounds them) and
- * no history is read. A watch with a live event to send then falls behind: it leaves the live path and reads history
- * later (spec W-32). The same happens if too many live events are held for watches that still read history. One page of
- * history is read at a time, for all watches that are about equally far behind.
+ * <p>Bounds: the responses that wait for the sink. At that limit no request is handled (their sender bounds them) and
+ * no history is read. A watch with a live event to send then becomes unsynced: it leaves the hub and reads history
+ * later (spec W-32). The same happens if too many live events are buffered for watches that still read history. One
+ * page of history is read at a time, for all watches that lag by about the same amount.
  *
- * <p>A revision that is too large to keep in memory is sent from the store, for one watch at a time ({@link RevisionFragmenter}).
- * That watch is unsynced meanwhile, and all other responses wait.
+ * <p>A revision that is too large to keep in memory is streamed from the store, for one watch at a time
+ * ({@link RevisionFragmenter}). That watch is unsynced meanwhile, and all other responses wait.
  *
- * <p>Failures: the stream stops and the hub ends its RPC. If the store loses a revision of which a part was sent, the stream fails
+ * <p>Failures: the stream stops and the hub fails its RPC. If the store loses a partly sent revision, the stream fails
  * the RPC itself.
  */
 public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Command> {
@@ -52,39 +52,41 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     public sealed interface Command {}
 
     /**
-     * The client sent a request. The sender keeps at most a bounded number unacknowledged.
+     * A client request. The sender bounds the number of requests that are not yet accepted.
      *
-     * @param overLimit it was a create request for which the sender had no memory; it is refused whatever its content
+     * @param overLimit true for a create request that exceeded the sender's memory budget; it is always rejected
+     * @param accepted run on the stream's thread once the request is handled
      */
     public record Request(WatchRequest request, boolean overLimit, Runnable accepted) implements Command {
+        /** Creates a request that is within the memory budget. */
         public Request(WatchRequest request, Runnable accepted) {
             this(request, false, accepted);
         }
     }
 
-    /** The outlet took the last batch: the next may be sent. */
+    /** The sink has delivered the last batch, so the next may be sent. */
     public enum Delivered implements Command {
         INSTANCE
     }
 
-    /** The RPC is over: the client cancelled or its connection is gone. */
+    /** The RPC is over: the client canceled it, or its connection closed. */
     public enum Closed implements Command {
         INSTANCE
     }
 
-    /** The hub: from now on you get the events for this number, beginning after this revision. */
+    /** From the hub: this registration gets all events after this revision. */
     record Joined(long number, long publishedRevision) implements Command {}
 
-    /** The hub: live events, to be acknowledged with {@link WatchHub.Handled}. */
+    /** From the hub: live events, to be acknowledged with {@link WatchHub.Handled}. */
     record Live(List<Delivery> deliveries, long bytes) implements Command {}
 
     /** The events of one revision for one registration. */
     record Delivery(long number, long revision, List<Event> events, long bytes) {}
 
-    /** The hub: all your registrations have ended. You were sent nothing from this revision on. */
+    /** From the hub: all registrations of this stream were dropped. Nothing was sent from this revision on. */
     record Lagging(long fromRevision) implements Command {}
 
-    /** The hub: you were sent all events of your registrations up to this revision. */
+    /** From the hub: all events up to this revision were sent for this stream's registrations. */
     record PublishedUpTo(long revision, boolean manual) implements Command {}
 
     private record Scanned(
@@ -130,10 +132,12 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private @Nullable Transfer transfer;
 
     private final Deque<Request> requests = new ArrayDeque<>();
-    /** The request whose answer needs the hub first; later ones wait, so that answers keep their order (spec W-2). */
+    /**
+     * The request that waits for the hub. Later ones queue behind it, so that responses keep their order (spec W-2).
+     */
     private @Nullable Request current;
 
-    /** [volatile] Monotonic: an id the server assigned is not handed out again (spec W-4). */
+    /** [volatile] Monotonic: a server-assigned ID is never reused (spec W-4). */
     private long nextId;
 
     private long nextRegistration;
@@ -148,7 +152,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             WatchResponseSink sink,
             ActorRef<WatchHub.Command> hub) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            // Fixed delay: after a pause of the process one note is enough.
+            // Fixed delay: after a process pause one notification is enough.
             timers.startTimerWithFixedDelay(ProgressTick.INSTANCE, progressInterval);
             return new WatchStream(context, source, settings, metrics, sink, hub);
         }));
@@ -207,7 +211,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         return this;
     }
 
-    /** Does all that can be done now: the message just handled may have made room or brought work. */
+    /** Does all work that is now possible: the last message may have freed capacity or added work. */
     private void makeProgress() {
         outgoing.flush();
         sendLarge();
@@ -217,7 +221,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         reportCounts();
     }
 
-    // ---- requests of the client
+    // ---- client requests
 
     private void onRequest(Request request) {
         current = request;
@@ -268,7 +272,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void onCancel(WatchCancelRequest cancel) {
         var watch = watches.get(cancel.getWatchId());
-        // Unknown ids get no answer (spec W-27), so neither does the cancel that follows a compacted cancel (W-26).
+        // Unknown IDs get no response (spec W-27), so neither does a cancel after a compaction canceled the watch
+        // (W-26).
         if (watch != null) {
             cancel(watch);
             outgoing.add(WatchResponses.canceled(source.headers().at(storeRevision()), watch.spec.id()));
@@ -291,7 +296,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void onJoined(Joined callback) {
         var watch = joined.get(callback.number());
-        if (watch == null) return; // ended meanwhile
+        if (watch == null) return; // canceled since it joined
         long published = callback.publishedRevision();
         if (!watch.announced) {
             watch.announced = true;
@@ -313,7 +318,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private void onLive(Live live) {
         for (var delivery : live.deliveries()) {
             var watch = joined.get(delivery.number());
-            if (watch == null) continue; // it reads history, where it will find this
+            if (watch == null) continue; // canceled, or unsynced and will find this in history
             if (watch.state != Watcher.State.HOLDING) deliver(watch, delivery);
             else if (!liveBuffer.offer(watch, delivery)) fallBehind(watch, watch.next);
         }
@@ -344,7 +349,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         metrics.watchEventsSent(events.size());
     }
 
-    /** Takes a watch off the live path; it has everything below {@code from}. */
+    /** Makes a watch unsynced; it has been sent everything below {@code from}. */
     private void fallBehind(Watcher watch, long from) {
         leave(watch);
         lag(watch, from);
@@ -384,7 +389,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (page == null) throw new IllegalStateException("history could not be read", scanned.failure());
         for (int i = 0; i < readers.size(); i++) {
             var watch = readers.get(i);
-            if (!unsynced.contains(watch)) continue; // cancelled meanwhile
+            if (!unsynced.contains(watch)) continue; // canceled during the read
             if (!page.compacted())
                 onHistory(watch, page.storeRevision(), page.selected().get(i));
             else if (watch.next < page.compactedRevision()) onCompacted(watch, page.compactedRevision());
@@ -394,13 +399,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private void onHistory(Watcher watch, long storeRevision, HistoryScan.Selected selected) {
         if (!selected.events().isEmpty() && !outgoing.hasCapacity()) return; // read again later
         send(watch, storeRevision, selected.events());
-        // If other watches have filled the page, this one keeps its place in the backlog.
+        // If other watches filled the page, this one keeps its position in the queue.
         boolean served = selected.nextRevision() > watch.next || watch.next > storeRevision;
         if (selected.nextIsLarge()) awaitLarge(watch, selected.nextRevision());
         else if (served) advance(watch, selected.nextRevision(), storeRevision);
     }
 
-    /** An unsynced watch has everything below {@code next}. */
+    /** Advances an unsynced watch that has been sent everything below {@code next}. */
     private void advance(Watcher watch, long next, long storeRevision) {
         watch.next = Math.max(watch.next, next);
         unsynced.remove(watch);
@@ -409,7 +414,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         } else if (watch.state == Watcher.State.LAGGING && watch.next > storeRevision) {
             join(watch);
         } else {
-            unsynced.add(watch); // at the end: the others come first
+            unsynced.add(watch); // to the back of the queue, for fairness
         }
     }
 
@@ -420,7 +425,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         }
     }
 
-    /** Spec W-25; the id is free at once (spec W-26, the better way). */
+    /** Spec W-25; the ID can be reused immediately (spec W-26). */
     private void onCompacted(Watcher watch, long compactedRevision) {
         cancel(watch);
         outgoing.add(WatchResponses.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
@@ -442,7 +447,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         unsynced.addLarge(watch);
     }
 
-    /** Takes the next step of the transfer once the outlet is free, or begins a transfer. */
+    /** Runs the next step of the transfer once the sink is idle, or starts a transfer. */
     private void sendLarge() {
         if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
             var watch = transfer.watch;
@@ -498,7 +503,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         return true;
     }
 
-    /** If nothing was sent, the watch goes back to the history, where it may find that it is compacted (spec W-25, W-31). */
+    /**
+     * If nothing was sent, the watch returns to reading history, where it may turn out to be compacted (spec W-25,
+     * W-31).
+     */
     private boolean onUnreadable(Transfer active, Throwable failure) {
         var cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (!(cause instanceof ReadCompactedException || cause instanceof BackendClosedException)) {
@@ -527,7 +535,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         requestDone();
     }
 
-    // ---- small things
+    // ---- helpers
 
     private long storeRevision() {
         return source.store().get().revision();

@@ -3,19 +3,19 @@ package io.actd.actors.watch;
 import io.actd.actors.watch.WatchStream.Delivery;
 import java.util.ArrayDeque;
 
-/** One watch and how far it has come. Confined to its stream. */
+/** One watch and its progress. Confined to its stream. */
 final class Watcher {
     /** Where a watch gets its events from. */
     enum State {
-        /** Asked the hub for live events; everything below {@link #next} was sent. */
+        /** Waits for its registration at the hub; everything below {@link #next} was sent. */
         JOINING,
-        /** Gets live events, but keeps them until history up to {@link #joinedAt} was sent. */
+        /** Buffers live events until the history up to {@link #joinedAt} is sent. */
         HOLDING,
-        /** Gets live events and sends them at once: synced. */
+        /** Synced: sends live events immediately. */
         LIVE,
-        /** Gets no live events and reads history: unsynced. */
+        /** Unsynced: gets no live events, and reads history. */
         LAGGING,
-        /** Cancelled. */
+        /** Gets no more events. */
         CANCELED
     }
 
@@ -30,15 +30,15 @@ final class Watcher {
      * from history. So every event is sent exactly once (spec W-14).
      */
     long next;
-    /** The hub's name for this registration; valid unless LAGGING or ENDED. */
+    /** The number of its registration at the hub; valid unless LAGGING or CANCELED. */
     long registration;
-    /** The client was told that the watch exists; nothing else is sent before (spec W-7). */
+    /** Whether the created response was sent, which precedes all others (spec W-7). */
     boolean announced;
     /** Last revision published before live events begin; valid if HOLDING. */
     long joinedAt;
     /** No event was sent since the last progress tick (spec W-21). */
     boolean idle = true;
-    /** A progress note is due as soon as the hub tells the revision. */
+    /** A progress notification is due as soon as the hub reports its revision. */
     boolean progressDue;
 
     Watcher(WatchSpec spec, int keyBytes) {

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * watches.
  */
 final class WatcherGroup {
-    /** Heap of one delivery, and of one entry in its list of events. */
+    /** Heap usage of one delivery, and of one element of its event list. */
     private static final int DELIVERY_BYTES = 48;
 
     private static final int REFERENCE_BYTES = 8;
 
     private final KeyRangeMap<Interest> interests = new KeyRangeMap<>();
     private final List<Interest> touched = new ArrayList<>();
-    /** Heap of all deliveries that are gathered or not yet handled, without their events. */
+    /** Heap usage of all deliveries that are gathered or unacknowledged, excluding their events. */
     private long routingBytes;
 
     /** A watch stream as the hub sees it. */
@@ -34,11 +34,11 @@ final class WatcherGroup {
         final ActorRef<WatchStream.Command> stream;
         final WatchResponseSink sink;
         private final Map<Long, Registration> registrations = new LinkedHashMap<>();
-        /** Deliveries of the batch at hand. */
+        /** Deliveries of the current batch. */
         private List<Delivery> deliveries = new ArrayList<>();
 
         private long deliveryBytes;
-        /** This listener's part of {@link WatcherGroup#routingBytes}. */
+        /** This subscriber's share of {@link WatcherGroup#routingBytes}. */
         private long routingBytes;
         /** Live messages sent to the stream and not yet handled by it, and their bytes. */
         int unhandledMessages;
@@ -62,7 +62,7 @@ final class WatcherGroup {
             return deliveryBytes;
         }
 
-        /** The deliveries of this batch; the next batch begins empty. */
+        /** Removes and returns the deliveries of the current batch. */
         List<Delivery> takeDeliveries() {
             var taken = deliveries;
             deliveries = new ArrayList<>();
@@ -77,7 +77,7 @@ final class WatcherGroup {
     private static final class Interest {
         final KeyRange range;
         final Set<Registration> registrations = new LinkedHashSet<>(2);
-        /** Events of the revision at hand. */
+        /** Events of the current revision. */
         @Nullable
         List<Event> events;
 
@@ -86,7 +86,7 @@ final class WatcherGroup {
         }
     }
 
-    /** From now on the listener gets the events of the range, under a number that it has chosen. */
+    /** Registers the subscriber for the events of a range, under a number that it has chosen. */
     void join(Subscriber subscriber, long number, KeyRange range) {
         var interest = interests.computeIfAbsent(range, () -> new Interest(range));
         var registration = new Registration(subscriber, number, interest);
@@ -94,7 +94,7 @@ final class WatcherGroup {
         subscriber.registrations.put(number, registration);
     }
 
-    /** Ends the registration with this number. Unknown numbers are ignored. */
+    /** Removes the registration with this number. Unknown numbers are ignored. */
     void leave(Subscriber subscriber, long number) {
         var registration = subscriber.registrations.remove(number);
         if (registration != null) forget(registration);
@@ -117,10 +117,10 @@ final class WatcherGroup {
     }
 
     /**
-     * Adds one delivery for each watch the revision touches. Listeners that had no delivery yet are added to
+     * Adds one delivery for each watch that the revision touches. Subscribers that had no delivery yet are added to
      * {@code reached}.
      *
-     * @return false, with no delivery added, if all deliveries together would take more than {@code maxBytes} of heap
+     * @return false, with no delivery added, if all deliveries together would use more than {@code maxBytes} of heap
      */
     boolean gather(RevisionEvents revision, List<Subscriber> reached, long maxBytes) {
         var capacity = new long[] {maxBytes - routingBytes};
@@ -163,7 +163,7 @@ final class WatcherGroup {
         return DELIVERY_BYTES + (long) events.size() * REFERENCE_BYTES;
     }
 
-    /** These deliveries of the listener are handled or dropped. */
+    /** Releases the memory of deliveries that were acknowledged or dropped. */
     void release(Subscriber subscriber, List<Delivery> deliveries) {
         for (var delivery : deliveries) {
             subscriber.routingBytes -= routingBytes(delivery.events());
@@ -171,7 +171,7 @@ final class WatcherGroup {
         }
     }
 
-    /** The stream of the listener has ended. */
+    /** Removes a subscriber whose stream has stopped. */
     void remove(Subscriber subscriber) {
         leaveAll(subscriber);
         routingBytes -= subscriber.routingBytes;

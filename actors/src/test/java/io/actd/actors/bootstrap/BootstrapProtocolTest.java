@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Members without a log found one cluster together, whatever disks and messages are lost meanwhile (ADR 8). */
+/** Members without a WAL bootstrap one cluster, even if disks and messages are lost meanwhile (ADR 8). */
 class BootstrapProtocolTest {
     private static final long CLUSTER = 7;
     private static final Set<Long> ALL = Set.of(1L, 2L, 3L);
@@ -73,19 +73,21 @@ class BootstrapProtocolTest {
         assertFalse(one.isBootstrapped());
     }
 
-    /** A member writes down what it has founded. As long as one member still has that, no other history is founded. */
+    /**
+     * A member persists the incarnation that it bootstrapped. While one member still has it, no other is bootstrapped.
+     */
     @Test
     void diskLossesAndCrashes_bootstrapOneIncarnation() {
         int bootstrapped = 0;
         for (int seed = 0; seed < 2_000; seed++) bootstrapped += play(new SplittableRandom(seed));
-        assertTrue(bootstrapped > 1_000, "founded " + bootstrapped);
+        assertTrue(bootstrapped > 1_000, "bootstrapped " + bootstrapped);
     }
 
     private record InFlightResponse(BootstrapProtocol asking, int round, Bootstrapping response) {}
 
     /**
-     * Plays one random run; returns 1 if a history was founded. A machine that starts again is a new object, on the old
-     * disk or on a new one, so messages to its last process are lost.
+     * Plays one random run; returns 1 if an incarnation was bootstrapped. A restarted host is a new object, on the old
+     * disk or a new one, so messages to its previous process are lost.
      */
     private static int play(SplittableRandom random) {
         var hosts = new BootstrapProtocol[3];
@@ -98,10 +100,10 @@ class BootstrapProtocolTest {
             int i = random.nextInt(3);
             int j = random.nextInt(3);
             int what = random.nextInt(60);
-            if (what == 0 && written.size() != 1) { // starts again, on a new disk
+            if (what == 0 && written.size() != 1) { // restarts with a new disk
                 written.remove(i);
                 hosts[i] = member(i + 1, disks[i] = ++lastDisk);
-            } else if (what == 1 && !written.containsKey(i)) { // starts again, on the same disk
+            } else if (what == 1 && !written.containsKey(i)) { // restarts with the same disk
                 hosts[i] = member(i + 1, disks[i]);
             } else if (what < 30 && i != j && !written.containsKey(i)) {
                 if (written.containsKey(j)) hosts[i].onPeerBootstrapped(written.get(j));

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Plays the rules about histories (ADR 8) in random walks. Machine 0 bootstrapped a cluster alone, which then grew. Machines crash,
- * hang and lose their disks, and backups are restored onto single machines. Raft is reduced to "a history takes writes while a
- * majority of its members runs"; {@link DuplicateBootstrapDetector} and {@link PeerIncarnations} are the real classes.
+ * Checks the incarnation rules (ADR 8) in random walks. Host 0 bootstrapped a single-member cluster, which then grew.
+ * Hosts crash, hang and lose their disks, and backups are restored onto single hosts. Raft is reduced to "an
+ * incarnation accepts writes while a majority of its members runs"; {@link DuplicateBootstrapDetector} and
+ * {@link PeerIncarnations} are the real classes.
  */
 class IncarnationModelTest {
     private static final int WALKS = 2_000;
@@ -69,7 +70,7 @@ class IncarnationModelTest {
 
     private static final class Host {
         final String url;
-        /** The history on its disk; null if the disk is empty. */
+        /** The incarnation on its disk; null if the disk is empty. */
         @Nullable
         Cluster cluster;
 
@@ -231,7 +232,7 @@ class IncarnationModelTest {
             empty.startedSeconds = nowSeconds;
         }
 
-        /** Whether a peer has accepted connections with another history ever since the empty machine started. */
+        /** Whether a peer has accepted connections with another incarnation ever since the empty host started. */
         private boolean wasOverlooked(Host peer, Host empty, Cluster joined) {
             boolean listened = peer.running && !peer.superseded && peer.startedSeconds < empty.startedSeconds;
             return listened && peer.cluster != null && peer.cluster != joined && !hasLeader(joined);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An actor that fails either goes on or ends its member. It is never missing while the member looks healthy. */
+/** A failed actor either recovers or makes its member exit. It is never missing while the member looks healthy. */
 class ActorFailureTest {
     private static final String VERSION = ServerVersion.CURRENT.toString();
     private static final int FAILURES = 5;
@@ -50,7 +50,7 @@ class ActorFailureTest {
         }
     }
 
-    /** An actor of the network loses the message at hand, and the rules send it again. */
+    /** A network actor loses the current message, and the Raft core resends it. */
     @ParameterizedTest
     @ValueSource(strings = {"peer", "cluster-view"})
     void networkActorThrows_memberKeepsServing(String actor) {
@@ -94,8 +94,7 @@ class ActorFailureTest {
             ok(member.put("k", "before"));
 
             now.set(true);
-            cluster.member(2)
-                    .put("k", "meanwhile"); // something to do for all members; its leader may be the one that ends
+            cluster.member(2).put("k", "meanwhile"); // gives all members work; the failing member may be the leader
             assertEquals(ExitReason.FAILED, awaitResult(api.whenExited().toCompletableFuture()));
             var reason = reasons(Objects.requireNonNull(api.failure()));
             assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spec leases.md: the leader watches the time of leases, but clients may ask any member. */
+/** Spec leases.md: the leader tracks lease expiry, but clients may call any member. */
 class ClusterLeaseTest {
     @TempDir
     Path dir;
@@ -97,7 +97,7 @@ class ClusterLeaseTest {
             long stopped = System.nanoTime();
             leader.stop();
             var next = cluster.leader();
-            long least = remaining(next); // the time may have been recorded once more meanwhile
+            long least = remaining(next); // another checkpoint may have been recorded meanwhile
             long left = next.timeToLive(7).getTTL();
             long gone = Duration.ofNanos(System.nanoTime() - stopped).toSeconds() + 2; // rounded
             assertTrue(left <= most + 1, left + " s left of " + most + " and an election timeout");
@@ -107,7 +107,7 @@ class ClusterLeaseTest {
         }
     }
 
-    /** The remaining seconds of the lease as last recorded in that member's state; 0 if never. */
+    /** The lease's last checkpointed TTL in that member's state, in seconds; 0 if there is none. */
     private static long remaining(TestMember member) {
         return member.api().state().leases().all().stream()
                 .mapToLong(LeaseInfo::remainingSeconds)

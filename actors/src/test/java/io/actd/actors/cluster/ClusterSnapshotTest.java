@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member that missed more entries than the logs of the others keep gets a copy of the store (§7). */
+/** A member that missed more entries than its peers' logs retain receives a snapshot (§7). */
 class ClusterSnapshotTest {
     private static final String VERSION = ServerVersion.CURRENT.toString();
     private static final int MORE_THAN_KEPT = 1300;
@@ -45,7 +45,7 @@ class ClusterSnapshotTest {
 
     private final AtomicInteger chunks = new AtomicInteger();
 
-    /** Cuts the peer off for more than two checks of the quorum. After that no leader keeps log for it. */
+    /** Disconnects the peer for more than two quorum checks, after which no leader retains entries for it. */
     private static void disconnect(TestCluster cluster, TestMember peer) {
         var heartbeats = new AtomicInteger();
         cluster.network.drop(message -> {
@@ -54,7 +54,7 @@ class ClusterSnapshotTest {
             if (dropped && heartbeat) heartbeats.incrementAndGet();
             return dropped;
         });
-        TestCluster.await("out of sight", () -> heartbeats.get() > 25);
+        TestCluster.await("disconnected", () -> heartbeats.get() > 25);
     }
 
     /** Writes in batches that are shorter than a segment of the log. */
@@ -101,7 +101,7 @@ class ClusterSnapshotTest {
         });
     }
 
-    /** Cuts the peer off while the store grows to a dozen chunks. */
+    /** Disconnects the peer while the store grows to a dozen chunks. */
     private static void leaveFarBehind(TestCluster cluster, TestMember peer) {
         disconnect(cluster, peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
@@ -112,8 +112,8 @@ class ClusterSnapshotTest {
     }
 
     /**
-     * Sends a store of a dozen chunks, but loses those from {@link #HALF} on. Returns once the follower has the first
-     * ones.
+     * Sends a snapshot of a dozen chunks, but drops those from {@link #HALF} on. Returns once the follower has the
+     * first ones.
      */
     private void sendHalf(TestCluster cluster, TestMember follower) {
         leaveFarBehind(cluster, follower);
@@ -122,7 +122,7 @@ class ClusterSnapshotTest {
             if (message instanceof SnapshotAck ack && ack.nextSeq() == HALF) arrived.set(true);
             return message instanceof SnapshotChunk chunk && chunk.seq() >= HALF;
         });
-        TestCluster.await("half of the store", arrived::get);
+        TestCluster.await("half of the snapshot", arrived::get);
         assertEquals(2, follower.stores().size());
     }
 
@@ -172,7 +172,7 @@ class ClusterSnapshotTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             sendHalf(cluster, follower);
-            // A process that dies removes no files.
+            // A crashed process deletes no files.
             follower.failpoints.arm(SnapshotFailpoints.BEFORE_DELETE, name -> {
                 throw new FailpointException(name);
             });
@@ -191,7 +191,7 @@ class ClusterSnapshotTest {
         TestCluster.await("one store", () -> member.stores().size() == 1);
     }
 
-    // The tests of persistence also die at these failpoints, and lose everything that was not synced.
+    // The persistence tests also crash at these failpoints, and lose everything that was not synced.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -214,7 +214,7 @@ class ClusterSnapshotTest {
                 crashed.set(true);
                 throw new FailpointException(name);
             });
-            // The log is written all the time, but this test needs the writes after the copy has arrived.
+            // The WAL is written all the time, but this test needs the writes after the snapshot has arrived.
             boolean ofTheLog = WalFailpoints.ALL.contains(failpoint);
             if (!ofTheLog) arm.run();
             countChunks(cluster, message -> {

@@ -38,7 +38,7 @@ class ClusterTest {
             ok(follower.put("k", "v"));
             assertRejected(EtcdError.LEASE_NOT_FOUND, follower.put("k", "v", 77));
             cluster.assertAllEqual();
-            cluster.awaitAll("both puts", m -> m.metrics.count("Put") == 1 && m.metrics.count("Put refused") == 1);
+            cluster.awaitAll("both puts", m -> m.metrics.count("Put") == 1 && m.metrics.count("Put failed") == 1);
             var leader = cluster.leader();
             var peers = cluster.without(leader).stream().map(m -> m.id).collect(Collectors.toSet());
             TestCluster.await("both timed", () -> leader.metrics.timedPeers.equals(peers));
@@ -58,9 +58,9 @@ class ClusterTest {
                 return order;
             });
             var stopped = leader.stopLater();
-            TestCluster.await("first heir", () -> asked.size() == 1);
+            TestCluster.await("first transferee", () -> asked.size() == 1);
             cluster.member(asked.getFirst()).stop();
-            TestCluster.await("second heir", () -> asked.size() == 2);
+            TestCluster.await("second transferee", () -> asked.size() == 2);
             cluster.member(asked.getLast()).stop();
             awaitResult(stopped);
             cluster.all().forEach(TestMember::start);
@@ -168,11 +168,11 @@ class ClusterTest {
             TestCluster.await(
                     "the old leader steps down", () -> !old.api().status().hasLeader());
             var heldWrite = old.put("k", "held");
-            assertFalse(lateRead.isDone(), "a leader that is cut off can not confirm a read");
+            assertFalse(lateRead.isDone(), "a partitioned leader cannot confirm a read");
 
             cluster.network.heal();
             assertRejected(EtcdError.LEADER_CHANGED, lateRead);
-            ok(heldWrite); // it was never sent to a leader before
+            ok(heldWrite); // it was never forwarded to a leader
             assertEquals("held", old.valueOf("k"));
         }
     }
@@ -186,7 +186,7 @@ class ClusterTest {
             var appended = old.put("k", "appended but never committed");
             TestCluster.await(
                     "the old leader steps down", () -> !old.api().status().hasLeader());
-            var states = old.put("k", "never handed to the rules");
+            var states = old.put("k", "never proposed");
             var read = old.get("k");
             var keepAlive = old.keepAliveLater(7);
             assertRejected(EtcdError.TIMEOUT, appended);
@@ -195,7 +195,7 @@ class ClusterTest {
             assertRejected(EtcdError.TIMEOUT, read);
             cluster.network.heal();
             cluster.leader();
-            assertEquals("", old.valueOf("k")); // refused writes are not proposed later
+            assertEquals("", old.valueOf("k")); // failed writes are not proposed later
         }
     }
 
@@ -211,16 +211,13 @@ class ClusterTest {
         }
     }
 
-    /**
-     * Over sockets: a message for which the queue to a peer has no room is lost, and the leader sends its entries
-     * again.
-     */
+    /** Over TCP: a message that overflows the queue to a peer is lost, and the leader resends its entries. */
     @Test
     void peerQueueOverflows_isCountedAndNothingIsLost() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 2)) {
             cluster.assertAllEqual();
             var leader = cluster.leader();
-            int before = leader.metrics.count("send failed"); // from the time before the others had started
+            int before = leader.metrics.count("send failed"); // failures from before the peers had started
             TestCluster.await("overflow", () -> {
                 var responses = new ArrayList<CompletableFuture<Outcome>>();
                 for (int i = 0; i < 500; i++) responses.add(leader.put("k" + i % 50, "v" + i));

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The version of the protocol in a cluster (spec OP-53, MT-17). */
+/** The cluster version (spec OP-53, MT-17). */
 class ClusterVersionTest {
     @TempDir
     Path dir;
@@ -40,8 +40,7 @@ class ClusterVersionTest {
     }
 
     /**
-     * A member that is away may come back with an older version, as here. It would not understand newer messages of the
-     * others.
+     * A stopped member may return with an older version, as here. It would not understand its peers' newer messages.
      */
     @Test
     void disconnectedMember_holdsVersionBack() {

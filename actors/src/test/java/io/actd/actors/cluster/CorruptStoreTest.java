@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A row in the store of one member changes on disk. A majority has another hash, so the member gets the leader's store.
+ * A record in one member's store changes on disk. A majority has another hash, so the member gets the leader's
+ * snapshot.
  */
 class CorruptStoreTest {
     private static final Duration OFTEN = Duration.ofMillis(100);
@@ -36,7 +37,7 @@ class CorruptStoreTest {
     @TempDir
     Path dir;
 
-    /** Stops a member that has all entries, so that it needs nothing more from the others when it starts again. */
+    /** Stops a member that has all entries, so that it needs nothing from its peers when it restarts. */
     private static void stopAndCorrupt(TestCluster cluster, TestMember member, String value) {
         TestCluster.await("it has the key", () -> member.localValueOf("k").equals("v"));
         TestCluster.await(

@@ -26,7 +26,7 @@ class LargeValuesTest {
     @TempDir
     Path dir;
 
-    /** If they were not told, their clients would wait until T is over. */
+    /** Without the rejection their clients would wait for the request timeout. */
     @Test
     void leaderIsOverloaded_forwardedProposalsAreRejected() {
         try (var cluster = TestCluster.ofThree(dir)) {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes while another member takes over: each is done exactly once, and no client waits for a timeout. */
+/** Writes during a leadership transfer are applied exactly once, and no client waits for a timeout. */
 class LeadershipTransferTest {
     @TempDir
     Path dir;
@@ -42,7 +42,7 @@ class LeadershipTransferTest {
         }
     }
 
-    /** A member that hears late that its write was done must not do it again. */
+    /** A member that learns late that its write was applied must not propose it again. */
     @Test
     void writeAcceptedByOldLeader_isNotAppliedTwice() {
         try (var cluster = TestCluster.ofThree(dir)) {

@@ -77,7 +77,7 @@ class LostDiskTest {
         }
     }
 
-    /** The added member may have acknowledged entries before it told the others which disk it has. */
+    /** The added member may have acknowledged entries before it registered its disk. */
     @Test
     void addedMemberLosesFirstDisk_isReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -118,9 +118,7 @@ class LostDiskTest {
         }
     }
 
-    /**
-     * The history differs as after {@code --force-new-cluster} on one member, or after a backup was restored on one.
-     */
+    /** The incarnation differs, as after {@code --force-new-cluster} or a restore on one member. */
     @Test
     void memberOfAnotherIncarnation_rejectsPeersAndStaysUnready() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 1024)) {
@@ -134,7 +132,7 @@ class LostDiskTest {
             stranger.start();
             TestCluster.await("refused", () -> stranger.metrics.count("receive failed") > 5);
             assertFalse(stranger.isReady());
-            cluster.allowDivergence("one of them is of another history");
+            cluster.allowDivergence("one member belongs to another incarnation");
         }
     }
 }

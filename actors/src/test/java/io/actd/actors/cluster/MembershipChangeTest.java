@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spec cluster.md: members come and go, and leadership is handed over. */
+/** Spec cluster.md: membership changes and leadership transfers. */
 class MembershipChangeTest {
     @TempDir
     Path dir;

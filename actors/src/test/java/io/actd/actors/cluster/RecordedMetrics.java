@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The work that a member reported to its metrics, without times. */
+/** Counts the events that a member reports to its metrics, ignoring durations. */
 final class RecordedMetrics implements MemberMetrics, PeerMetrics {
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
-    /** Peers whose answers to heartbeats were timed. */
+    /** Peers whose heartbeat round trips were timed. */
     final Set<Long> timedPeers = ConcurrentHashMap.newKeySet();
 
     /**
-     * How often that happened.
+     * Returns how often an event was reported.
      *
-     * @param what a command applied, by its name, {@code Put} or {@code Put refused}; {@code proposal failed};
-     *     {@code send failed}; {@code receive failed}; {@code promoted}; or the reason why a member was not promoted
+     * @param what an applied command, such as {@code Put} or {@code Put failed}; {@code proposal failed}; {@code send
+     *     failed}; {@code receive failed}; {@code promoted}; or the reason why a learner was not promoted
      */
     int count(String what) {
         return counts.getOrDefault(what, 0);
@@ -25,7 +25,7 @@ final class RecordedMetrics implements MemberMetrics, PeerMetrics {
 
     @Override
     public void applied(String op, boolean success, long nanos) {
-        counts.merge(success ? op : op + " refused", 1, Integer::sum);
+        counts.merge(success ? op : op + " failed", 1, Integer::sum);
     }
 
     @Override

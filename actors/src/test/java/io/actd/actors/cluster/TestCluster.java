@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Members in one JVM, each with its own actor system and files, and a network that can be cut. At the end of every test
+ * Members in one JVM, each with its own actor system and files, on a network that can be partitioned. After every test
  * the stores of all running members must be equal.
  */
 final class TestCluster implements AutoCloseable {
@@ -58,7 +58,7 @@ final class TestCluster implements AutoCloseable {
         this.reconfiguration = reconfiguration;
     }
 
-    /** Three members that found a cluster; changes of the membership are not checked for health. */
+    /** Bootstraps three members, without the strict reconfiguration check. */
     static TestCluster ofThree(Path dir) {
         return ofThree(dir, UNCHECKED);
     }
@@ -71,7 +71,7 @@ final class TestCluster implements AutoCloseable {
         return started(ofThreeVersions(dir, UNCHECKED, electionTimeout, VERSION, VERSION, VERSION));
     }
 
-    /** Three members that look for corrupt stores. */
+    /** Bootstraps three members that check for corrupt stores. */
     static TestCluster ofThree(Path dir, CorruptionCheckSettings checks) {
         var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
         cluster.corruptionChecks = checks;
@@ -80,7 +80,7 @@ final class TestCluster implements AutoCloseable {
         return started(cluster);
     }
 
-    /** Three members that use sockets, with room for so many messages in the queue to each peer. */
+    /** Bootstraps three members that use TCP, with this capacity in the queue to each peer. */
     static TestCluster ofThreeOverSockets(Path dir, int queueMessages) {
         return started(overSockets(dir, queueMessages));
     }
@@ -144,10 +144,7 @@ final class TestCluster implements AutoCloseable {
         return "http://127.0.0.1:" + (23800 + id);
     }
 
-    /**
-     * Starts a member that the cluster has added. First it tells the cluster its new disk, like a process that finds no
-     * log.
-     */
+    /** Starts a member that the cluster has added. It first registers its disk, like a process that finds no WAL. */
     TestMember join(long id) {
         var known = new ArrayList<>(up().getFirst().api().state().members().all());
         var joining = add(initialMember(id), MemberConfig.Start.JOIN, known, VERSION);

@@ -76,13 +76,13 @@ final class TestMember {
     private static final int SECONDS = 20;
     /** Several members share the heap of the test. */
     private static final long HEAP_BYTES = 256 << 20;
-    /** Small, so that segments are deleted after a mark. */
+    /** Small, so that segments are deleted after a snapshot. */
     private static final long WAL_SEGMENT_BYTES = 16 << 10;
 
     final long id;
-    /** Failpoints at which it can die; the same after each start. */
+    /** Failpoints at which it can crash; kept across restarts. */
     final Failpoints failpoints = new Failpoints();
-    /** The work that it reports; the same object after each start. */
+    /** The metrics that it reports; kept across restarts. */
     final RecordedMetrics metrics = new RecordedMetrics();
 
     private final MemberConfig config;
@@ -102,7 +102,7 @@ final class TestMember {
         this.systemConfig = ConfigFactory.load();
     }
 
-    /** A member that uses sockets to reach the others. */
+    /** A member that reaches its peers over TCP. */
     TestMember(MemberConfig config, Config systemConfig) {
         this.id = config.self().getID();
         this.config = config;
@@ -110,7 +110,7 @@ final class TestMember {
         this.systemConfig = systemConfig;
     }
 
-    // ---- life
+    // ---- lifecycle
 
     void start() {
         opened = new CompletableFuture<>();
@@ -129,7 +129,7 @@ final class TestMember {
         }
     }
 
-    /** The identity of its disk; made now if it has none. */
+    /** The ID of its disk, created if it has none. */
     long disk() {
         return DiskIdentity.of(environment(), config.walDir()).disk();
     }
@@ -165,12 +165,12 @@ final class TestMember {
         return ready.isDone() && !ready.isCompletedExceptionally();
     }
 
-    /** The members it names when another process asks. */
+    /** Its response to a process that asks for the cluster's membership. */
     DescribeResponse describe() {
         return ClusterDirectory.response(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
     }
 
-    /** True if its process runs and was not refused by the cluster. */
+    /** True if it is running and was not rejected by the cluster. */
     boolean isUp() {
         return system != null
                 && !ready.isCompletedExceptionally()
@@ -194,7 +194,7 @@ final class TestMember {
         if (sockets != null) sockets.close();
     }
 
-    /** Ends everything that still runs, in no order. */
+    /** Terminates the actor system without a graceful stop. */
     void kill() {
         if (system != null) {
             system.terminate();
@@ -241,7 +241,7 @@ final class TestMember {
         return value(ok(RangeResponse.class, get(key)));
     }
 
-    /** The value in the present store of this member. */
+    /** The value in this member's store, read serializably. */
     String localValueOf(String key) {
         return value((RangeResponse) ((Outcome.Success) range(key)).response());
     }
@@ -347,7 +347,7 @@ final class TestMember {
             }
             engine.write(changed, true);
         } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("a row is no pair", e);
+            throw new AssertionError("a record is not a KeyValue", e);
         }
         assertFalse(changed.isEmpty());
     }
@@ -359,7 +359,7 @@ final class TestMember {
 
     /** Waits until the log in memory is as short as it can be. */
     void awaitShortLog() {
-        // The second flush begins only after the first was reported, and the read is answered after that report.
+        // The second flush starts only after the first was reported, and the read completes after that report.
         for (int i = 0; i < 2; i++) {
             ok(put("flushed", "" + i));
             TestCluster.await("flushed", () -> api().state().bufferedBytes() == 0);
@@ -367,7 +367,7 @@ final class TestMember {
         ok(get("flushed"));
     }
 
-    // ---- answers
+    // ---- responses
 
     private static CompletableFuture<Outcome> ask(Consumer<ResponseCallback> request) {
         var response = new CompletableFuture<Outcome>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The lease clock alone: compared with a very simple model, and with many leases. */
+/** The expiry queue in isolation: against a simple model, and with many leases. */
 class LeaseExpiryQueueTest {
     private static final long CHECKPOINT_MILLIS = 300_000;
 

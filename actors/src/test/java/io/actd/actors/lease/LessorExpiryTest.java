@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Spec L-2, L-4, L-5, L-8, L-12: when leases end. */
+/** Spec L-2, L-4, L-5, L-8, L-12: when leases expire. */
 class LessorExpiryTest {
     private final LessorFixture fixture = LessorFixture.leading();
 
@@ -155,7 +155,7 @@ class LessorExpiryTest {
     }
 
     @Test
-    void keepAliveBetweenExpiryAndTick_waitsForRevocation() { // spec L-12: never renewed once it ended
+    void keepAliveBetweenExpiryAndTick_waitsForRevocation() { // spec L-12: an expired lease is never renewed
         fixture.grant(1, 5);
         fixture.advance(Duration.ofSeconds(5));
         fixture.stall(Duration.ofMillis(100));

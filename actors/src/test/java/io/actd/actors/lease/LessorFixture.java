@@ -28,7 +28,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** A lessor with a member of its own, and a clock that the test moves. */
+/** A lessor with its own member, and a clock that the test advances. */
 final class LessorFixture implements AutoCloseable {
     static final LessorSettings SETTINGS = new LessorSettings(Duration.ofMillis(500), 1000, 300_000, 1000, 7000);
     private static final Duration STEP = SETTINGS.tick();
@@ -92,7 +92,7 @@ final class LessorFixture implements AutoCloseable {
         settle();
     }
 
-    /** The process sleeps: the clock moves, but nothing runs. */
+    /** Simulates a process pause: the clock advances, but nothing runs. */
     void stall(Duration duration) {
         clock.advance(duration);
     }
@@ -154,7 +154,7 @@ final class LessorFixture implements AutoCloseable {
                 .toList();
     }
 
-    /** Waits for a long chain of revocations, each begun when an earlier one ends. */
+    /** Waits for a long chain of revocations, each started when an earlier one completes. */
     void awaitNoLeases() {
         for (int i = 0; i < 10_000 && !leases().isEmpty(); i++) settle();
         assertEquals(List.of(), leases());

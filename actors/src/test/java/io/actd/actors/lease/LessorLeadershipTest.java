@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Spec L-5 to L-7, L-12, L-13, L-18: leaders come and go. */
+/** Spec L-5 to L-7, L-12, L-13, L-18: leader changes. */
 class LessorLeadershipTest {
     private final LessorFixture fixture = new LessorFixture();
 
@@ -92,7 +92,7 @@ class LessorLeadershipTest {
         fixture.settle();
         fixture.demote(3);
         LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, waiting);
-        fixture.member.releaseProposals(); // the revocation under way ends
+        fixture.member.releaseProposals(); // the revocation in flight completes
         assertFalse(fixture.exists(1));
         fixture.grant(2, 5);
         fixture.member.takeProposed();
@@ -104,7 +104,7 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void demotionWhileRequestsWait_failsThemAsLeaderChanged() { // spec L-12: the next leader is to answer
+    void demotionWhileRequestsWait_failsThemAsLeaderChanged() { // spec L-12: the next leader serves them
         fixture.member.holdReads();
         fixture.promote(2);
         var keepAlive = fixture.keepAliveLater(1);
@@ -246,7 +246,7 @@ class LessorLeadershipTest {
         fixture.grant(1, 10);
         fixture.advanceSeconds(5);
         fixture.lessor.tell(new Lessor.KeepAlive(1, outcome -> {
-            throw new IllegalStateException("the API layer broke its promise");
+            throw new IllegalStateException("injected callback failure");
         }));
         fixture.settle();
         assertEquals(11, fixture.timeToLive(1).getTTL()); // as after a change of leader

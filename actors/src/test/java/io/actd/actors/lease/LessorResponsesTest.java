@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Spec L-9 to L-17: the answers to clients. */
+/** Spec L-9 to L-17: the responses to clients. */
 class LessorResponsesTest {
     private final LessorFixture fixture = LessorFixture.leading();
 
@@ -103,7 +103,7 @@ class LessorResponsesTest {
                 -1, LessorFixture.ok(LeaseTimeToLiveResponse.class, timeToLive).getTTL());
     }
 
-    /** A new leader may have ended the lease already. */
+    /** A new leader may have revoked the lease already. */
     @Test
     void otherVotersExist_leadershipIsConfirmedFirst() { // spec L-13, faults L1
         fixture.grant(5, 60);
@@ -115,7 +115,7 @@ class LessorResponsesTest {
     }
 
     /**
-     * A removed leader still leads for an election timeout, and the only remaining voter may have ended the lease
+     * A removed leader still leads for an election timeout, and the only remaining voter may have revoked the lease
      * already.
      */
     @Test

@@ -48,8 +48,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member whose log is a list. It applies proposals to a real state machine at once, unless the test holds them back
- * or refuses them.
+ * A member whose log is a list. It applies proposals to a real state machine immediately, unless the test holds or
+ * rejects them.
  */
 public final class SingleMemberLog implements MemberApi, AutoCloseable {
     private static final long MEMBER = 7;
@@ -157,7 +157,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         return taken;
     }
 
-    /** Everything applied so far is durable in the engine. */
+    /** Makes everything applied so far durable in the backend. */
     synchronized void flush() {
         var flush = state.beginFlush();
         if (flush != null) flush.run();
@@ -205,7 +205,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         var applied = state.apply(new Entry(1, ++index, Entry.Type.NORMAL, command));
         if (!applied.leaseChanges().isEmpty()) onChanges.accept(applied.leaseChanges());
         var outcome = applied.outcome();
-        if (outcome == null) throw new AssertionError("no answer to " + command.request());
+        if (outcome == null) throw new AssertionError("no outcome for " + command.request());
         return outcome;
     }
 
@@ -237,12 +237,12 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public void changeMembers(MemberChange change, ResponseCallback callback) {
-        throw new AssertionError("nobody changes members here: " + change);
+        throw new AssertionError("unexpected membership change: " + change);
     }
 
     @Override
     public void transferLeadership(long to, ResponseCallback callback) {
-        throw new AssertionError("nobody hands leadership over here");
+        throw new AssertionError("unexpected leadership transfer");
     }
 
     @Override
@@ -312,17 +312,17 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public void keepAlive(long leaseId, ResponseCallback callback) {
-        throw new AssertionError("nobody asks for leases here");
+        throw new AssertionError("unexpected lease request");
     }
 
     @Override
     public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
-        throw new AssertionError("nobody asks for leases here");
+        throw new AssertionError("unexpected lease request");
     }
 
     @Override
     public void leases(ResponseCallback callback) {
-        throw new AssertionError("nobody asks for leases here");
+        throw new AssertionError("unexpected lease request");
     }
 
     @Override

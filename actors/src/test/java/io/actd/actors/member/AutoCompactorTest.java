@@ -46,7 +46,7 @@ class AutoCompactorTest {
                     compactor.expectEffectClass(Effect.TimerScheduled.class);
             assertEquals(interval, timer.duration());
             tick = timer.msg();
-            tell(tick); // the first look at the store
+            tell(tick); // takes the first sample
         }
 
         Running leading() {

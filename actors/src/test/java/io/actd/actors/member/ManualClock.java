@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A clock that stands still until a test moves it. Thread-safe. */
+/** A clock that only a test advances. Thread-safe. */
 public final class ManualClock implements Clock {
     private record Alarm(long nanos, Runnable task) {}
 

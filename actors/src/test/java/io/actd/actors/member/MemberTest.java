@@ -222,7 +222,7 @@ class MemberTest {
     @Test
     void concurrentStopRequests_allGetAResponse() throws Exception {
         var running = start(StorageSettings.DEFAULT);
-        // Holds up the thread that writes the store, so that the member can not stop between the two requests.
+        // Blocks the flusher's thread, so that the member cannot stop between the two requests.
         var held = new CompletableFuture<Void>();
         var asked = new CompletableFuture<Void>();
         running.api().afterFlush(() -> {
@@ -315,7 +315,7 @@ class MemberTest {
                 running.api().whenExited().toCompletableFuture().get(20, TimeUnit.SECONDS));
         running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
 
-        opened.getLast().close(); // as if its process had ended
+        opened.getLast().close(); // as if its process had exited
         small.closeAll();
         small.limitTo(Long.MAX_VALUE);
         var retryable = start(storage);

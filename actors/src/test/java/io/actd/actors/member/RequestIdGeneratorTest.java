@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** An answer belongs to one request only, so no two requests have the same id. */
+/** Responses are matched by request ID, so no two requests may share one. */
 class RequestIdGeneratorTest {
     private static final long MEMBER = 0x8e9e05c52164694dL;
     private static final long START = 1_795_258_125_000L;
@@ -18,7 +18,7 @@ class RequestIdGeneratorTest {
         for (int i = 0; i < MANY; i++) assertTrue(seen.add(ids.next()));
     }
 
-    // spec FM-41: requests that an earlier process left in the log must not be taken for requests of this one
+    // Spec FM-41: requests that an earlier process left in the log must not be mistaken for this one's.
     @Test
     void restartedMember_repeatsNoId() {
         draw(new RequestIdGenerator(MEMBER, START));

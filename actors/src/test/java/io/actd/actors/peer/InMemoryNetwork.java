@@ -11,9 +11,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links several members of one JVM, each in its own actor system. Encodes and decodes each message, and delivers it at
- * once, in order, on the thread of the sender. Links can be cut in one or both directions. A member that has not opened
- * its transport, or has closed it, is unreachable.
+ * Connects several members in one JVM, each in its own actor system. Encodes and decodes each message, and delivers it
+ * immediately, in order, on the sender's thread. Links can be disconnected in one or both directions. A member that has
+ * not opened its transport, or has closed it, is unreachable.
  */
 public final class InMemoryNetwork implements PeerNetwork {
     private record Link(long from, long to) {}
@@ -34,7 +34,7 @@ public final class InMemoryNetwork implements PeerNetwork {
         return new Transport(listener);
     }
 
-    /** Disconnects that member, as if its process had ended. */
+    /** Disconnects that member, as if its process had exited. */
     public void close(long member) {
         listeners.remove(member);
     }
@@ -49,12 +49,12 @@ public final class InMemoryNetwork implements PeerNetwork {
         disconnect(other, one);
     }
 
-    /** Cuts that member off from all members connected so far. */
+    /** Partitions that member from all members connected so far. */
     public void isolate(long member) {
         for (long other : listeners.keySet()) if (other != member) disconnectBothWays(member, other);
     }
 
-    /** Cuts every link between the two sides. */
+    /** Disconnects every link between the two sides. */
     public void partition(Collection<Long> side, Collection<Long> other) {
         for (long one : side) for (long two : other) disconnectBothWays(one, two);
     }
@@ -70,7 +70,7 @@ public final class InMemoryNetwork implements PeerNetwork {
         dropped = which;
     }
 
-    /** Does not send the messages that match, and tells their sender so. */
+    /** Reports the matching messages to their sender as unsent. */
     public void reject(Predicate<PeerMessage> which) {
         unsent = which;
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Other programs connect to the peer port of member 2. After each test, member 1 must still reach it. */
+/** Foreign clients connect to the peer port of member 2. After each test, member 1 must still reach it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PeerPortTest {
     private static final byte[] PREFACE = "actd".getBytes(US_ASCII);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The view of three members in Pekko's cluster, and the things that this cluster must never do. */
+/** Three members in Pekko Cluster, which reports reachability but must never affect Raft. */
 class ReachabilityMonitorTest {
     private TcpMember one = TcpMember.startWithCluster(1);
     private TcpMember two = TcpMember.startWithCluster(2);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Assertions;
 
 /** An actor system with nothing but the network between members. It records what it receives. */
 final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
-    /** Quicker to notice and to agree than in production. */
+    /** Faster failure detection and gossip than in production. */
     private static final Config FAST = ConfigFactory.parseString("""
             actd.peer.forget-removed-after = 500 ms
             pekko.cluster {
@@ -110,7 +110,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         return new TcpMember(self.clusterId(), self.memberId(), url, withCluster);
     }
 
-    /** Tells each member the addresses of all. */
+    /** Gives each member the addresses of all. */
     static void introduceAll(TcpMember... members) {
         var addresses = Stream.of(members).map(TcpMember::address).toList();
         for (var member : members) member.transport.members(addresses);

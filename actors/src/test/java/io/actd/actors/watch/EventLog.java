@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A record of all writes. It tells which events the client of a watch must get. */
+/** Records all writes, to derive the events that a watch must get. */
 final class EventLog {
     private final NavigableMap<Long, List<Event>> revisions = new TreeMap<>();
     private final Map<ByteString, TreeMap<Long, Event>> keys = new HashMap<>();
@@ -52,7 +52,7 @@ final class EventLog {
         return null;
     }
 
-    /** The pair before this event, null if there was none (spec W-12). */
+    /** The key-value before this event; null if there was none (spec W-12). */
     @Nullable
     KeyValue previous(Event event) {
         var history = keys.get(event.getKv().getKey());

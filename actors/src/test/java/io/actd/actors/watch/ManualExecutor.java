@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a task when the test says so. It stands for a slow disk. */
+/** Runs a task only when the test asks for it, to simulate a slow disk. */
 final class ManualExecutor implements Executor {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private volatile boolean held = true;

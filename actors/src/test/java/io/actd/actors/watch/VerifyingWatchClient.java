@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A client that compares each answer with the record of all writes. There is one method for each guarantee. */
+/** A client that checks each response against the log of all writes, with one method per guarantee. */
 final class VerifyingWatchClient {
     final WatchClient client;
     private final EventLog writes;
@@ -30,7 +30,7 @@ final class VerifyingWatchClient {
     private long lastManualProgress;
     private @Nullable Throwable broken;
 
-    /** The events that a watch must bring next. */
+    /** The next events that a watch must deliver. */
     private static final class Expected {
         final WatchCreateRequest create;
         final WatchSpec spec;
@@ -62,7 +62,7 @@ final class VerifyingWatchClient {
         client.cancel(id);
     }
 
-    /** Requests that create these watches anew, to go on where they have come to. */
+    /** Returns requests that recreate these watches from their next revisions. */
     List<WatchCreateRequest.Builder> resumed() {
         return watches.values().stream()
                 .map(watch -> watch.create.toBuilder().setStartRevision(watch.next))
@@ -80,8 +80,8 @@ final class VerifyingWatchClient {
     }
 
     /**
-     * True if a request for progress must be answered: there are watches, and none waits for a future revision
-     * (spec W-23).
+     * True if a progress request must get a response: there are watches, and none waits for a future revision (spec
+     * W-23).
      */
     boolean expectsProgress(long revision) {
         return !watches.isEmpty() && watches.values().stream().allMatch(w -> w.spec.startRevision() <= revision);
@@ -171,7 +171,7 @@ final class VerifyingWatchClient {
         var previous = watch.spec.prevKv() ? writes.previous(event) : null;
         boolean compacted = event.getKv().getModRevision() - 1 < writes.compactedRevision();
         if (event.hasPrevKv()) assertEquals(previous, event.getPrevKv());
-        else assertTrue(previous == null || compacted, () -> "no previous pair: " + event);
+        else assertTrue(previous == null || compacted, () -> "no previous key-value: " + event);
     }
 
     private void onProgress(WatchResponse response) { // spec W-20 to W-23

@@ -111,7 +111,7 @@ class WatchBackpressureTest {
     }
 
     @Test
-    void fullStream_acceptsNoRequests() { // this bounds the answers to requests
+    void fullStream_acceptsNoRequests() { // this bounds the responses to requests
         var slow = fixture.open();
         slow.created(watch("k", "l"));
         slow.stopReading();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Spec W-25 to W-35: how watches and streams end, and what does not end them. */
+/** Spec W-25 to W-35: what cancels watches and streams, and what does not. */
 class WatchCancellationTest {
     private final ManualExecutor disk = new ManualExecutor();
     private final WatchFixture fixture = new WatchFixture(WatchFixture.SETTINGS, disk);
@@ -171,7 +171,7 @@ class WatchCancellationTest {
         var other = fixture.open();
         other.created(watch("k"));
         client.tell(new WatchStream.Request(WatchRequest.getDefaultInstance(), () -> {
-            throw new IllegalStateException("the API layer broke its promise");
+            throw new IllegalStateException("injected callback failure");
         }));
         assertEquals(EtcdError.STOPPED, client.failures.poll(10, TimeUnit.SECONDS));
         fixture.put("k", "1");

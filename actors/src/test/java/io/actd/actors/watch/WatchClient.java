@@ -97,12 +97,12 @@ final class WatchClient implements WatchResponseSink {
         request(WatchRequest.newBuilder().setCreateRequest(create));
     }
 
-    /** Creates a watch and returns its created answer. */
+    /** Creates a watch and returns its created response. */
     WatchResponse created(WatchCreateRequest.Builder create) {
         create(create);
         var response = next();
-        assertTrue(response.getCreated(), () -> "expected a created answer: " + response);
-        assertFalse(response.getCanceled(), () -> "refused: " + response);
+        assertTrue(response.getCreated(), () -> "expected a created response: " + response);
+        assertFalse(response.getCanceled(), () -> "rejected: " + response);
         return response;
     }
 
@@ -122,7 +122,7 @@ final class WatchClient implements WatchResponseSink {
     WatchResponse next() {
         try {
             var response = inbox.poll(10, TimeUnit.SECONDS);
-            if (response == null) throw new AssertionError("no answer");
+            if (response == null) throw new AssertionError("no response");
             return response;
         } catch (InterruptedException e) {
             throw new AssertionError(e);
@@ -130,8 +130,8 @@ final class WatchClient implements WatchResponseSink {
     }
 
     /**
-     * Checks that the next answer has exactly these events, written as {@code PUT key@revision} or
-     * {@code DELETE key@revision}.
+     * Checks that the next response has exactly these events, written as {@code PUT key@revision} or {@code DELETE
+     * key@revision}.
      */
     WatchResponse expect(long id, String... events) {
         var response = next();
@@ -141,8 +141,8 @@ final class WatchClient implements WatchResponseSink {
     }
 
     /**
-     * Checks that nothing more was sent. It sends a request whose answer would come after any other message. The stream
-     * must not be full.
+     * Checks that nothing more was sent, using a request whose response would follow any other. The stream must not be
+     * full.
      */
     void expectNothing() {
         create(watch("x").setStartRevision(-1));
@@ -151,7 +151,7 @@ final class WatchClient implements WatchResponseSink {
         assertTrue(response.getCreated() && response.getCanceled(), () -> "expected nothing: " + response);
     }
 
-    /** Reads answers until one has an event of that revision. Returns all events so far, in the order of arrival. */
+    /** Reads responses until one has an event of that revision. Returns all events so far, in order of arrival. */
     List<Event> eventsUpTo(long revision) {
         var events = new ArrayList<Event>();
         while (events.isEmpty() || events.getLast().getKv().getModRevision() < revision) {

@@ -33,8 +33,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A hub with a real store in memory. The calling thread takes the part of the applier: it writes and publishes before
- * it returns, as the applier publishes before it answers.
+ * A hub with a real in-memory store. The calling thread acts as the applier: it writes and publishes before it returns,
+ * as the applier publishes before it responds.
  */
 final class WatchFixture implements AutoCloseable {
     static final Duration PROGRESS = Duration.ofSeconds(10);
@@ -144,7 +144,7 @@ final class WatchFixture implements AutoCloseable {
         return revision;
     }
 
-    /** As {@link #write}, but the hub is told only the revision, as for a large write. */
+    /** Like {@link #write}, but publishes only the revision number, as for a large write. */
     long writeOmitted(Consumer<WriteTxn> changes) {
         var txn = store.write();
         changes.accept(txn);
@@ -193,14 +193,14 @@ final class WatchFixture implements AutoCloseable {
         unpublished.clear();
     }
 
-    /** Tells the hub that the writes that were held back came to this store by a snapshot. */
+    /** Reports to the hub that the held writes arrived in a snapshot. */
     void restore() {
         publishing = true;
         unpublished.clear();
         restored(store.revision());
     }
 
-    /** Tells the hub that the store came by a snapshot of that revision. */
+    /** Reports to the hub that a snapshot at that revision was installed. */
     void restored(long revision) {
         hub.tell(new WatchHub.Restored(revision));
     }

@@ -164,7 +164,8 @@ class WatchGuaranteesTest {
             fixture.await(() -> fixture.counts.slow == 0);
             clients.forEach(client -> {
                 client.client.requestProgress();
-                client.create(WatchCreateRequest.newBuilder().setStartRevision(-1)); // comes after the progress note
+                client.create(WatchCreateRequest.newBuilder()
+                        .setStartRevision(-1)); // its response follows the progress notification
                 fixture.await(() -> {
                     client.check();
                     return client.isCompleteTo(last);
