@@ -7,10 +7,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.FrameValidator;
@@ -21,7 +21,6 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.protocol.ServerVersion;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -35,7 +34,6 @@ import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -126,7 +124,11 @@ public final class TestServer implements AutoCloseable {
         var ready = new CompletableFuture<MemberApi>();
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(7), new Failpoints(), memory);
         var system = ActorSystem.create(
-                Member.create(memberConfig(dir, quotaBytes), environment, MemberMetrics.NONE, ready),
+                Member.create(
+                        memberConfig(dir, quotaBytes),
+                        MemberDependencies.alone(environment, MemberMetrics.NONE),
+                        opened -> {},
+                        ready),
                 "actd",
                 BootstrapSetup.create(
                         ConfigFactory.parseString(settings + "\n" + PEKKO).withFallback(ConfigFactory.load())));
@@ -145,31 +147,11 @@ public final class TestServer implements AutoCloseable {
                 .addPeerURLs("http://127.0.0.1:23800")
                 .addClientURLs("http://127.0.0.1:23790")
                 .build();
-        return new MemberConfig(
-                self,
-                0x48276a8f75b6a87L,
-                MemberConfig.Start.BOOTSTRAP,
-                List.of(self.toBuilder().clearClientURLs().build()),
-                dir,
-                dir.resolve("member").resolve("wal"),
-                5,
-                Duration.ofMillis(100),
-                Duration.ofSeconds(1),
-                true,
-                true,
-                1000,
-                500,
-                quotaBytes,
-                0,
-                1_572_864,
-                Duration.ofMinutes(10),
-                Duration.ofMinutes(5),
-                1000,
-                Duration.ofMillis(10),
-                MemberConfig.AutoCompaction.Off.INSTANCE,
-                MemberConfig.Reconfiguration.DEFAULTS,
-                ServerVersion.CURRENT.toString(),
-                CorruptionCheckSettings.NONE);
+        return MemberConfig.builder(self, 0x48276a8f75b6a87L, dir)
+                .snapshotCount(1000)
+                .catchupEntries(500)
+                .quotaBytes(quotaBytes)
+                .build();
     }
 
     public ActorSystem<?> system() {

@@ -108,7 +108,7 @@ public final class PeerIncarnations {
                         Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
                 .entrySet()
                 .stream()
-                .map(urls -> "history " + MemberIds.hex(urls.getKey()) + " at " + urls.getValue())
+                .map(urls -> "incarnation " + MemberIds.hex(urls.getKey()) + " at " + urls.getValue())
                 .toList();
     }
 

@@ -16,21 +16,11 @@ import io.actd.actors.role.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.state.MemberIds;
-import io.actd.protocol.Feature;
-import io.actd.protocol.api.AlarmRequest;
-import io.actd.protocol.api.AlarmRequest.AlarmAction;
-import io.actd.protocol.api.AlarmType;
-import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.Member;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Collections;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -43,37 +33,42 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this member's store with those of the others, tells them its hashes, and replaces the store if it is corrupt.
+ * Schedules store comparisons and acts on their verdicts. {@link HashCollector} gathers the members' hashes,
+ * {@link HashResponder} computes this member's, and {@link StoreRepairer} replaces a corrupt store.
  *
- * <p>Senders: other members send {@link FromPeer}, the guardian sends {@link CheckBeforeServing}. Limits: one question of each
- * member, one comparison and one hash at a time. Hashing takes a tenth of a thread, and more only while a member waits for the
- * result before it serves clients. On failure the actor is restarted: it forgets a comparison, but a corrupt store stays
- * marked. Its reads block, so it runs on the dispatcher of clients' long reads.
+ * <p>Senders: peers send {@link FromPeer}, and the guardian sends {@link CheckBeforeServing}.
+ *
+ * <p>Limits: one request per member, one comparison and one hash at a time. Hashing uses a tenth of a thread, and more
+ * only while a member waits for the result before it serves clients. It blocks, so the actor runs on the dispatcher for
+ * long reads.
+ *
+ * <p>On failure: restarted. A running comparison is lost, but a corrupt store stays marked.
  */
 public final class CorruptionChecker extends AbstractMatchingBehavior<CorruptionChecker.Command> {
+    /** Messages to the checker. */
     public sealed interface Command {}
 
-    /** A message of another member about its store, or about this member's. */
+    /** A peer's message about its own store or this member's. */
     public record FromPeer(CorruptionCheck message) implements Command {}
 
     /**
-     * Compare the stores, and replace this one if it is corrupt.
+     * Compares the stores, and replaces the local one if it is corrupt (spec OP-101).
      *
-     * @param whenDone called once, with false if the stores differ and no majority says which is right; must not block
+     * @param whenDone called once, with false if the stores differ and no hash has a majority; must not block
      */
     public record CheckBeforeServing(Consumer<Boolean> whenDone) implements Command {}
 
-    private enum Order implements Command {
+    private enum Tick implements Command {
         COMPARE_STORES,
         COMPARE_COMPACTIONS,
-        /** Sent by a timer while there is anything to do. */
-        LOOK,
-        HASH_ON
+        /** Repeats while a comparison, a hash request or a repair is pending. */
+        POLL,
+        HASH_STEP
     }
 
-    private record Received(SnapshotReceiver.OpenResponse response) implements Command {}
+    private record SnapshotOpened(SnapshotReceiver.OpenResponse response) implements Command {}
 
-    /** Everything the watch works with. */
+    /** The member's interfaces and actors that the checker uses, and its settings. */
     public record Dependencies(
             ReadApi reads,
             ProposalApi proposals,
@@ -84,95 +79,108 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             Clock clock,
             CorruptionCheckSettings checks) {}
 
-    private record Question(HashRequest request, long askedNanos) {}
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
-    private static final long ASK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
-    /** How long to wait for the hash of a connected member; hashing the largest store takes less. */
-    private static final long PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
-    /** How long to wait for members that are not connected, while no majority agrees. */
-    private static final long ARRIVAL_NANOS = Duration.ofSeconds(5).toNanos();
-    /** Pause before the next comparison, if a compaction overtook the last one. */
-    private static final Duration OVERTAKEN = Duration.ofSeconds(10);
-    /** Pause after a step of a hash, as a multiple of the time that the step took. */
-    private static final int PAUSE = 9;
+    /** Delay before the next comparison, if a compaction invalidated the last one. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+    /** Pause after a hash step, as a multiple of the step's duration. */
+    private static final int PAUSE_FACTOR = 9;
+
+    private static final String OUTVOTED = "its hash differs from the majority's";
 
     private final TimerScheduler<Command> timers;
-    private final Dependencies parts;
+    private final Dependencies dependencies;
     private final ReadApi member;
-    private final ActorRef<SnapshotReceiver.OpenResponse> received;
-    private final StoreHasher hashing;
-    /** The open question of each member, this one included, by member id. */
-    private final Map<Long, Question> requests = new HashMap<>();
-
-    private @Nullable HashComparison comparison;
-    private long comparedNanos;
-    private long askedNanos;
+    private final HashCollector collector;
+    private final HashResponder responder;
+    private final StoreRepairer repairer;
     private long lastComparedCompaction;
-    /** The caller that waits until this member may serve clients. */
-    private @Nullable Consumer<Boolean> starter;
 
-    private boolean replacing;
-    /** An entry was proposed that makes the leader's store newer than this one. */
-    private boolean newerProposed;
+    /** The callback of a pending {@link CheckBeforeServing}. */
+    private @Nullable Consumer<Boolean> initialCheck;
 
-    private CorruptionChecker(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies parts) {
-        super(context);
-        context.setLoggerName(CorruptionChecker.class); // otherwise a timer chooses the name
-        this.timers = timers;
-        this.parts = parts;
-        this.member = parts.reads();
-        this.received = context.messageAdapter(SnapshotReceiver.OpenResponse.class, Received::new);
-        this.hashing = new StoreHasher(member.state());
-        repeat(Order.COMPARE_STORES, parts.checks().periodicInterval());
-        repeat(Order.COMPARE_COMPACTIONS, parts.checks().compactHashInterval());
-        if (member.state().isCorrupt()) lookAgain();
-    }
-
-    private void repeat(Order order, Duration every) {
-        if (every.isPositive()) timers.startTimerWithFixedDelay(order, every);
-    }
-
-    public static Behavior<Command> create(Dependencies parts) {
+    /** Creates the behavior, which should run on {@link #dispatcher} and be restarted on failure. */
+    public static Behavior<Command> create(Dependencies dependencies) {
         return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new CorruptionChecker(context, timers, parts)));
+                context -> Behaviors.withTimers(timers -> new CorruptionChecker(context, timers, dependencies)));
     }
 
-    /** The dispatcher for this actor, which blocks. */
+    /** Returns the dispatcher for this actor, which blocks. */
     public static DispatcherSelector dispatcher() {
         return DispatcherSelector.fromConfig("actd.reads-dispatcher");
+    }
+
+    private CorruptionChecker(
+            ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
+        super(context);
+        context.setLoggerName(CorruptionChecker.class); // otherwise the logger is named after the timer scheduler
+        this.timers = timers;
+        this.dependencies = dependencies;
+        this.member = dependencies.reads();
+        this.collector =
+                new HashCollector(member, dependencies.membership(), dependencies.peers(), dependencies.clock());
+        this.responder = new HashResponder(member, dependencies.clock(), this::send);
+        this.repairer = new StoreRepairer(
+                dependencies, context.messageAdapter(SnapshotReceiver.OpenResponse.class, SnapshotOpened::new));
+        repeat(Tick.COMPARE_STORES, dependencies.checks().periodicInterval());
+        repeat(Tick.COMPARE_COMPACTIONS, dependencies.checks().compactHashInterval());
+        if (member.state().isCorrupt()) schedulePoll();
+    }
+
+    private void repeat(Tick tick, Duration interval) {
+        if (interval.isPositive()) timers.startTimerWithFixedDelay(tick, interval);
     }
 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case FromPeer(HashRequest request) -> {
-                requests.put(request.from(), new Question(request, now()));
-                look();
-            }
-            case FromPeer(HashResponse hash) -> onHash(hash);
-            case FromPeer(HashMismatch differs) -> replaceStore("it differs from those of a majority of the members");
-            case FromPeer(SnapshotRequest request) -> parts.raftNode().tell(new RaftNode.SendSnapshot(request.from()));
+            case FromPeer(HashRequest request) -> onHashRequest(request);
+            case FromPeer(HashResponse response) -> onHashResponse(response);
+            case FromPeer(HashMismatch mismatch) -> onCorrupt(OUTVOTED);
+            case FromPeer(SnapshotRequest request) ->
+                dependencies.raftNode().tell(new RaftNode.SendSnapshot(request.from()));
             case CheckBeforeServing check -> onCheckBeforeServing(check);
-            case Received(SnapshotReceiver.Opened opened) ->
-                parts.raftNode().tell(new RaftNode.ReplaceStore(opened.snapshot()));
-            case Received(SnapshotReceiver.Unavailable not) -> {} // the next look asks again
-            case Order.COMPARE_STORES -> compareStores();
-            case Order.COMPARE_COMPACTIONS -> compareCompactions();
-            case Order.LOOK -> look();
-            case Order.HASH_ON -> hashOn();
+            case SnapshotOpened(SnapshotReceiver.Opened opened) ->
+                dependencies.raftNode().tell(new RaftNode.ReplaceStore(opened.snapshot()));
+            case SnapshotOpened(SnapshotReceiver.Unavailable unavailable) -> {} // the next poll retries
+            case Tick.COMPARE_STORES -> compareStores();
+            case Tick.COMPARE_COMPACTIONS -> compareCompactions();
+            case Tick.POLL -> poll();
+            case Tick.HASH_STEP -> onHashStep();
         }
         return this;
     }
 
-    /** After a failed comparison this member may serve clients, as it would without any comparison. */
+    /** If the checker fails, the member serves clients as it would without the check. */
     @Override
     public Behavior<Command> onSignal(Signal signal) {
-        if (signal instanceof PreRestart) mayServe(true);
+        if (signal instanceof PreRestart) completeInitialCheck(true);
         return this;
     }
 
-    // ---- comparing
+    private void onHashRequest(HashRequest request) {
+        responder.add(request);
+        poll();
+    }
+
+    private void send(HashResponse response) {
+        if (response.to() == member.memberId()) onHashResponse(response);
+        else dependencies.peers().send(response);
+    }
+
+    private void onHashResponse(HashResponse response) {
+        collector.onResponse(response);
+        concludeIfComplete();
+    }
+
+    private void onCheckBeforeServing(CheckBeforeServing check) {
+        var store = member.state().store();
+        initialCheck = check.whenDone();
+        if (!member.state().isCorrupt() && !compare(store.revision(), store.compactedRevision(), true))
+            completeInitialCheck(true);
+        else schedulePoll();
+    }
 
     private void compareStores() {
         if (!member.status().isLeader()) return;
@@ -188,224 +196,87 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         lastComparedCompaction = revision;
     }
 
-    private void onCheckBeforeServing(CheckBeforeServing check) {
-        var store = member.state().store();
-        starter = check.whenDone();
-        if (!member.state().isCorrupt() && !compare(store.revision(), store.compactedRevision(), true)) mayServe(true);
-        else lookAgain();
-    }
-
-    /** Begins a comparison; false if that is not possible now, or there is no other member. */
-    private boolean compare(long revision, long compacted, boolean soon) {
-        var state = member.state();
-        var all = state.members().all().stream().map(Member::getID).collect(Collectors.toSet());
-        boolean possible = all.size() > 1 && state.members().allows(Feature.STORES_COMPARED);
-        if (!possible || comparison != null || state.isCorrupt()) return false;
-        comparison = new HashComparison(
-                member.memberId(), revision, compacted, state.membership().voters(), all);
-        comparedNanos = now();
-        requests.put(member.memberId(), new Question(request(member.memberId(), soon), comparedNanos));
-        askOthers(soon);
-        look();
+    /** Starts a comparison; returns false if that is not possible now. */
+    private boolean compare(long revision, long compactedRevision, boolean urgent) {
+        if (!collector.start(revision, compactedRevision, urgent)) return false;
+        onHashRequest(new HashRequest(member.memberId(), member.memberId(), revision, compactedRevision, urgent));
         return true;
     }
 
-    private HashRequest request(long to, boolean soon) {
-        var now = Objects.requireNonNull(comparison);
-        return new HashRequest(member.memberId(), to, now.revision(), now.compactedRevision(), soon);
-    }
-
-    private void askOthers(boolean soon) {
-        askedNanos = now();
-        for (long other : Objects.requireNonNull(comparison).awaited()) {
-            if (other != member.memberId()) parts.peers().send(request(other, soon));
-        }
-    }
-
-    private void onHash(HashResponse hash) {
-        var now = comparison;
-        if (now == null || !now.isAt(hash.revision(), hash.compactedRevision())) return;
-        if (hash.known()) now.recordHash(hash.from(), hash.hash());
-        else now.recordUnavailable(hash.from());
-        if (now.awaited().isEmpty()) conclude(now);
-    }
-
-    private void conclude(HashComparison done) {
-        comparison = null;
-        requests.remove(member.memberId());
-        switch (done.verdict()) {
-            case Equal equal -> mayServe(true);
-            case Corrupt(Set<Long> members) -> {
-                for (long corrupt : members) {
-                    getContext()
-                            .getLog()
-                            .error("the data of member {} is corrupt; hashes at {}", MemberIds.hex(corrupt), done);
-                    if (corrupt == member.memberId())
-                        replaceStore("it differs from those of a majority of the members");
-                    else parts.peers().send(new HashMismatch(member.memberId(), corrupt, done.revision()));
-                }
-                if (!members.contains(member.memberId())) mayServe(true);
-            }
-            case Undecided(Set<Long> members) -> {
-                getContext().getLog().error("found data inconsistency with peers; hashes at {}", done);
-                // The alarm of spec OP-102 names one member, that of OP-103 none.
-                boolean ofCompaction = done.revision() == lastComparedCompaction;
-                if (starter == null) raiseAlarm(ofCompaction ? 0 : new TreeSet<>(members).getFirst());
-                mayServe(false);
-            }
+    private void concludeIfComplete() {
+        var comparison = collector.pollCompleted();
+        if (comparison == null) return;
+        responder.cancel(member.memberId());
+        switch (comparison.verdict()) {
+            case Equal equal -> completeInitialCheck(true);
+            case Corrupt(Set<Long> members) -> onOutvoted(members, comparison);
+            case Undecided(Set<Long> members) -> onUndecided(members, comparison);
         }
         getContext().getLog().info("finished peer corruption check"); // spec OP-102
-        // A compaction came before this member's own hash was complete.
-        if (!done.isKnown(member.memberId()) && !member.state().isCorrupt())
-            timers.startSingleTimer("again", Order.COMPARE_STORES, OVERTAKEN);
+        // A compaction ran before this member's own hash was complete.
+        if (!comparison.isKnown(member.memberId()) && !member.state().isCorrupt())
+            timers.startSingleTimer("retry", Tick.COMPARE_STORES, RETRY_DELAY);
     }
 
-    private void mayServe(boolean consistent) {
-        if (starter != null) starter.accept(consistent);
-        starter = null;
-    }
-
-    // ---- periodic work
-
-    private void look() {
-        var compared = comparison;
-        if (compared != null) {
-            dropSilent(compared);
-            boolean soon = starter != null;
-            if (now() - askedNanos > ASK_AGAIN_NANOS) askOthers(soon);
-        }
-        answerQuestions();
-        if (compared != null && compared == comparison && compared.awaited().isEmpty()) conclude(compared);
-        if (replacing || member.state().isCorrupt()) goOnReplacing();
-        if (comparison != null || !requests.isEmpty() || replacing) lookAgain();
-    }
-
-    private void lookAgain() {
-        if (!timers.isTimerActive(Order.LOOK)) timers.startSingleTimer(Order.LOOK, LOOK_AGAIN);
-    }
-
-    private void dropSilent(HashComparison compared) {
-        long nanos = now() - comparedNanos;
-        boolean late = nanos > PATIENCE_NANOS;
-        // A member that does not answer now may decide the vote later.
-        if (!compared.hasMajority() && nanos < ARRIVAL_NANOS) return;
-        for (long other : compared.awaited()) {
-            if (other == member.memberId()) continue;
-            if (late || !parts.membership().connections().isConnected(other)) compared.recordUnavailable(other);
-        }
-    }
-
-    private void answerQuestions() {
-        for (var question : requests.values().toArray(Question[]::new)) {
-            var request = question.request();
-            boolean late = now() - question.askedNanos() > PATIENCE_NANOS;
-            switch (hashing.lookUp(request)) {
-                case StoreHasher.Known(int hash) -> response(request, true, hash);
-                case StoreHasher.Unknown.COMPACTED -> response(request, false, 0);
-                case StoreHasher.Unknown.PENDING -> {
-                    if (late || member.state().isCorrupt()) response(request, false, 0);
-                    else hashing.start(request);
-                }
-            }
-        }
-        if (hashing.isRunning() && !timers.isTimerActive(Order.HASH_ON))
-            getContext().getSelf().tell(Order.HASH_ON);
-    }
-
-    private void response(HashRequest request, boolean known, int hash) {
-        requests.remove(request.from());
-        long self = member.memberId();
-        var response =
-                new HashResponse(self, request.from(), request.revision(), request.compactedRevision(), known, hash);
-        if (request.from() == self) onHash(response);
-        else parts.peers().send(response);
-    }
-
-    private void hashOn() {
-        long begun = now();
-        try {
-            var taken = hashing.step();
-            if (taken != null) {
-                for (var request : requests.values().toArray(Question[]::new)) {
-                    if (taken.satisfies(request.request())) response(request.request(), true, taken.hash());
-                }
-            }
-        } catch (UncheckedIOException e) {
-            getContext().getLog().error("the store can not be read", e);
-            for (var request : requests.values().toArray(Question[]::new)) response(request.request(), false, 0);
-            replaceStore("it can not be read");
-            return;
-        }
-        if (!hashing.isRunning()) {
-            look();
-            return;
-        }
-        boolean soon =
-                requests.values().stream().anyMatch(request -> request.request().urgent());
-        long pause = soon ? 1 : PAUSE * (now() - begun);
-        timers.startSingleTimer(Order.HASH_ON, Duration.ofNanos(Math.max(1, pause)));
-    }
-
-    // ---- a corrupt store
-
-    private void replaceStore(String why) {
-        var state = member.state();
-        if (state.membership().voters().size() <= 1) {
-            raiseAlarm(member.memberId());
-        } else if (!state.isCorrupt()) {
+    private void onOutvoted(Set<Long> members, HashComparison comparison) {
+        for (long corrupt : members) {
             getContext()
                     .getLog()
-                    .error(
-                            "the store of this member is corrupt: {}; it serves no clients until it has the leader's",
-                            why);
-            state.markCorrupt();
+                    .error("the data of member {} is corrupt; hashes at {}", MemberIds.hex(corrupt), comparison);
+            if (corrupt == member.memberId()) onCorrupt(OUTVOTED);
+            else dependencies.peers().send(new HashMismatch(member.memberId(), corrupt, comparison.revision()));
         }
-        look();
+        if (!members.contains(member.memberId())) completeInitialCheck(true);
     }
 
-    private void goOnReplacing() {
-        var state = member.state();
-        replacing = state.isCorrupt();
-        if (!replacing) {
-            newerProposed = false;
-            getContext().getLog().info("the store of this member is that of the leader now");
-            mayServe(true);
+    private void onUndecided(Set<Long> members, HashComparison comparison) {
+        getContext().getLog().error("found data inconsistency with peers; hashes at {}", comparison);
+        // The alarm of spec OP-102 names one member, that of OP-103 none.
+        boolean ofCompaction = comparison.revision() == lastComparedCompaction;
+        if (initialCheck == null) repairer.raiseAlarm(ofCompaction ? 0 : Collections.min(members));
+        completeInitialCheck(false);
+    }
+
+    private void onCorrupt(String reason) {
+        repairer.start(reason);
+        poll();
+    }
+
+    private void completeInitialCheck(boolean consistent) {
+        if (initialCheck != null) initialCheck.accept(consistent);
+        initialCheck = null;
+    }
+
+    private void poll() {
+        collector.poll(initialCheck != null);
+        responder.poll();
+        if (responder.isHashing() && !timers.isTimerActive(Tick.HASH_STEP))
+            getContext().getSelf().tell(Tick.HASH_STEP);
+        concludeIfComplete();
+        if (repairer.poll()) completeInitialCheck(true);
+        if (collector.isRunning() || responder.hasRequests() || repairer.isRunning()) schedulePoll();
+    }
+
+    private void schedulePoll() {
+        if (!timers.isTimerActive(Tick.POLL)) timers.startSingleTimer(Tick.POLL, POLL_INTERVAL);
+    }
+
+    private void onHashStep() {
+        var clock = dependencies.clock();
+        long startNanos = clock.nanoTime();
+        try {
+            responder.step();
+        } catch (UncheckedIOException e) {
+            getContext().getLog().error("failed to read the store while hashing it", e);
+            responder.failAll();
+            onCorrupt("it cannot be read");
             return;
         }
-        parts.receiver().tell(new SnapshotReceiver.OpenLast(received));
-        if (now() - askedNanos < ASK_AGAIN_NANOS) return;
-        askedNanos = now();
-        var status = member.status();
-        if (status.isLeader()) {
-            var others = new TreeSet<>(state.membership().voters());
-            others.remove(member.memberId());
-            parts.membership().connections().longestConnected(others).ifPresent(transferee -> parts.membership()
-                    .transferLeadership(transferee, outcome -> {}));
-        } else if (status.hasLeader()) {
-            if (newerProposed) parts.peers().send(new SnapshotRequest(member.memberId(), status.leader()));
-            propose(AlarmRequest.newBuilder().setAction(AlarmAction.GET)); // changes nothing
-            newerProposed = true;
+        if (!responder.isHashing()) {
+            poll();
+            return;
         }
-    }
-
-    private void raiseAlarm(long corrupt) {
-        propose(AlarmRequest.newBuilder()
-                .setAction(AlarmAction.ACTIVATE)
-                .setMemberID(corrupt)
-                .setAlarm(AlarmType.CORRUPT));
-    }
-
-    /** A lost proposal is made again with the next comparison or the next look. */
-    private void propose(AlarmRequest.Builder alarm) {
-        var request = InternalRaftRequest.newBuilder()
-                .setHeader(io.actd.persistence.state.Command.internalHeader(
-                        parts.proposals().nextRequestId()))
-                .setAlarm(alarm)
-                .build();
-        parts.proposals().propose(io.actd.persistence.state.Command.of(request), outcome -> {});
-    }
-
-    private long now() {
-        return parts.clock().nanoTime();
+        long pauseNanos = responder.isUrgent() ? 1 : PAUSE_FACTOR * (clock.nanoTime() - startNanos);
+        timers.startSingleTimer(Tick.HASH_STEP, Duration.ofNanos(Math.max(1, pauseNanos)));
     }
 }

@@ -251,7 +251,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         if (call == null) return; // already completed or timed out
         if (respond.error() == null) {
             pending.remove(respond.requestId());
-            var response = response(call, respond.response());
+            var response = decodeResponse(call, respond.response());
             if (call.forward.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
                 listings.addCommittedKeys(lease, call.forward.reply());
             else call.forward.reply().complete(Outcome.success(response));
@@ -286,7 +286,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     }
 
     /** Decodes the leader's response and replaces its header with this member's (spec H-1). */
-    private Message response(PendingRequest call, ByteString encoded) {
+    private Message decodeResponse(PendingRequest call, ByteString encoded) {
         try {
             return switch (call.forward.kind()) {
                 case KEEP_ALIVE ->
@@ -314,10 +314,10 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
             respond(call, Outcome.failure(EtcdError.NOT_LEADER));
             return;
         }
-        serveLocally(request(call), outcome -> respond(call, outcome));
+        serveLocally(decodeRequest(call), outcome -> respond(call, outcome));
     }
 
-    private static Message request(LeaderRequest call) {
+    private static Message decodeRequest(LeaderRequest call) {
         try {
             return switch (call.kind()) {
                 case KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(call.request());

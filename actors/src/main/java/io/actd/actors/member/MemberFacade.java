@@ -126,7 +126,7 @@ final class MemberFacade implements MemberApi {
     }
 
     /** Completes {@link #whenExited()} once the files are closed. The first reason wins. */
-    void ended(ExitReason reason) {
+    void recordExit(ExitReason reason) {
         exited.complete(reason);
     }
 

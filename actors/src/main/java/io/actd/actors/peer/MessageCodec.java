@@ -39,7 +39,7 @@ final class MessageCodec {
             case PeerMessage.SnapshotChunk m ->
                 out.setSnapshotChunk(PeerProto.SnapshotChunk.newBuilder()
                         .setTransferId(m.transferId())
-                        .setMetadata(encode(m.mark()))
+                        .setMetadata(encode(m.metadata()))
                         .setSeq(m.seq())
                         .setLast(m.last())
                         .setData(m.bytes()));

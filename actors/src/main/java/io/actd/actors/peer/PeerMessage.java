@@ -62,8 +62,9 @@ public sealed interface PeerMessage {
      * @param bytes at most {@link #MAX_CHUNK_BYTES}
      */
     record SnapshotChunk(
-            long from, long to, long transferId, SnapshotMetadata mark, long seq, boolean last, ByteString bytes)
+            long from, long to, long transferId, SnapshotMetadata metadata, long seq, boolean last, ByteString bytes)
             implements PeerMessage {
+        /** Throws {@link IllegalArgumentException} if the data exceeds {@link #MAX_CHUNK_BYTES}. */
         public SnapshotChunk {
             if (bytes.size() > MAX_CHUNK_BYTES) throw new IllegalArgumentException("chunk of " + bytes.size());
         }

@@ -129,7 +129,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         var sender = request.getSender();
         if (sender.getHistoryId() != self.getHistoryId()) {
             return String.format(
-                    "cluster ID mismatch: member %x has the history %x, member %x has %x; start the one that is wrong with an empty data directory",
+                    "cluster ID mismatch: member %x has incarnation %x, member %x has %x; restart the wrong one with an empty data directory",
                     sender.getMemberId(), sender.getHistoryId(), self.getMemberId(), self.getHistoryId());
         }
         if (request.getTo() != self.getMemberId()) {
@@ -155,8 +155,8 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
      * @param onConnected runs on any thread when the socket is open
      */
     public CompletableFuture<ClusterAnswer> ask(
-            String url, ClusterQuestion question, Duration timeout, Runnable onConnected) {
-        var request = HandshakeRequest.newBuilder().setQuestion(question).build();
+            String url, ClusterQuestion query, Duration timeout, Runnable onConnected) {
+        var request = HandshakeRequest.newBuilder().setQuestion(query).build();
         return request(url, request, timeout, onConnected).thenApply(HandshakeResponse::getAnswer);
     }
 

@@ -141,7 +141,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     // ---- receiving
 
     private void onChunk(SnapshotChunk chunk) {
-        if (isAvailable(chunk.mark())) {
+        if (isAvailable(chunk.metadata())) {
             acknowledge(chunk, chunk.seq() + 1, true);
         } else if (current != null && current.owns(chunk)) {
             accept(current, chunk);
@@ -172,10 +172,11 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         lastTransferIds.put(first.from(), first.transferId());
         dependencies.metrics().onReceiveStarted(first.from());
         try {
-            if (complete != null && complete.metadata().index() == first.mark().index()) removeComplete();
-            var restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), first.mark());
-            current = new IncomingSnapshot(first.from(), first.transferId(), first.mark(), restorer, now());
-            log(Level.INFO, first.mark(), "receiving database snapshot");
+            if (complete != null
+                    && complete.metadata().index() == first.metadata().index()) removeComplete();
+            var restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), first.metadata());
+            current = new IncomingSnapshot(first.from(), first.transferId(), first.metadata(), restorer, now());
+            log(Level.INFO, first.metadata(), "receiving database snapshot");
             accept(current, first);
         } catch (UncheckedIOException e) {
             if (current == null) dependencies.metrics().onReceiveFailed(first.from());
@@ -219,7 +220,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     private void reject(SnapshotChunk chunk, String reason) {
-        log(Level.WARN, chunk.mark(), "rejected snapshot chunk: " + reason);
+        log(Level.WARN, chunk.metadata(), "rejected snapshot chunk: " + reason);
         sendAck(chunk, 0, false, reason);
     }
 

@@ -17,7 +17,8 @@ final class LiveEventBuffer {
     /** Buffers a delivery; returns false if the buffer is full. */
     boolean offer(Watcher watch, Delivery delivery) {
         long size = heapBytes(delivery);
-        if (count >= settings.heldDeliveries() || bytes + size > settings.fairShare(settings.heldBytes())) return false;
+        if (count >= settings.buffer().deliveries()
+                || bytes + size > settings.fairShare(settings.buffer().bytes())) return false;
         watch.held.add(delivery);
         count++;
         bytes += size;

@@ -32,9 +32,9 @@ final class ResponseQueue {
 
     /** Returns how many more responses may be queued. */
     int capacity() {
-        return bytes >= settings.fairShare(settings.queuedBytes())
+        return bytes >= settings.fairShare(settings.queue().bytes())
                 ? 0
-                : Math.max(0, settings.queuedResponses() - queue.size());
+                : Math.max(0, settings.queue().responses() - queue.size());
     }
 
     boolean hasCapacity() {
@@ -51,7 +51,8 @@ final class ResponseQueue {
 
     /** Adds a response with events, fragmented if it is large and the client allows that (spec W-18). */
     void addEvents(WatchResponse response, boolean mayFragment) {
-        boolean large = response.getSerializedSize() >= settings.fragmentBytes() && response.getEventsCount() > 1;
+        boolean large =
+                response.getSerializedSize() >= settings.response().fragmentBytes() && response.getEventsCount() > 1;
         if (mayFragment && large) fragments(response).forEach(this::add);
         else add(response);
     }
@@ -106,7 +107,8 @@ final class ResponseQueue {
         int size = frame.getSerializedSize();
         for (var event : response.getEventsList()) {
             int more = CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
-            if (fragment.getEventsCount() > 0 && size + more >= settings.fragmentBytes()) {
+            if (fragment.getEventsCount() > 0
+                    && size + more >= settings.response().fragmentBytes()) {
                 fragments.add(fragment.build());
                 fragment = frame.toBuilder();
                 size = frame.getSerializedSize();

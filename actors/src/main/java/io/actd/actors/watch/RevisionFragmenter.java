@@ -35,7 +35,7 @@ final class RevisionFragmenter implements AutoCloseable {
     /** Reads one page; blocking I/O. Returns the next response if the page completes one. */
     @Nullable
     StoredResponse measure() {
-        var page = reader.read(nextSub, settings.pageBytes());
+        var page = reader.read(nextSub, settings.page().bytes());
         for (var change : page.changes()) {
             if (!spec.wants(change.event())) continue;
             long bytes =
@@ -45,7 +45,8 @@ final class RevisionFragmenter implements AutoCloseable {
             if (before == null) {
                 pending = new Extent(change.sub(), change.sub(), 1, bytes);
             } else if (spec.fragment()
-                    && fragment.getSerializedSize() + before.fieldBytes() + bytes >= settings.fragmentBytes()) {
+                    && fragment.getSerializedSize() + before.fieldBytes() + bytes
+                            >= settings.response().fragmentBytes()) {
                 nextSub = change.sub();
                 pending = null;
                 return new StoredResponse(reader, spec, fragment, before);

@@ -58,15 +58,15 @@ final class UnsyncedWatchers {
         var cursors = new ArrayList<HistoryScan.Cursor>();
         long first = mostUrgent().next;
         for (var watch : unsynced) {
-            if (Math.abs(watch.next - first) >= settings.pageRevisions()) continue;
+            if (Math.abs(watch.next - first) >= settings.page().revisions()) continue;
             together.add(watch);
             cursors.add(new HistoryScan.Cursor(watch.spec, watch.next));
             if (together.size() == maxWatches) break;
         }
         reading = together;
-        pageBytes = settings.fairShare(settings.pageBytes());
+        pageBytes = settings.fairShare(settings.page().bytes());
         settings.budget().acquire(pageBytes);
-        return new HistoryScan(List.copyOf(cursors), settings.pageRevisions(), pageBytes);
+        return new HistoryScan(List.copyOf(cursors), settings.page().revisions(), pageBytes);
     }
 
     /**

@@ -173,8 +173,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** One batch may always be in flight, however large. */
     private boolean hasCapacity(Subscriber subscriber) {
         return subscriber.unhandledMessages == 0
-                || (subscriber.unhandledMessages < settings.liveMessages()
-                        && subscriber.unhandledBytes + subscriber.deliveryBytes() <= settings.liveBytes());
+                || (subscriber.unhandledMessages < settings.live().messages()
+                        && subscriber.unhandledBytes + subscriber.deliveryBytes()
+                                <= settings.live().bytes());
     }
 
     private void deliver(Subscriber subscriber) {

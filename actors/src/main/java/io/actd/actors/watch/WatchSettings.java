@@ -4,35 +4,18 @@ import io.actd.persistence.environment.MemoryBudgets;
 import java.time.Duration;
 
 /**
- * Limits and periods for watches. All limits on messages, answers and bytes that wait are here.
+ * The limits and intervals of watches. They bound every queue between the applier and a client.
  *
- * @param progressInterval period of progress notes, without the jitter (spec W-21)
- * @param fragmentBytes answers of this size or more are split if the client asked for it (spec W-18)
- * @param liveMessages messages of the hub that a stream may leave unhandled before its watches leave the live path
- * @param liveBytes the same in bytes of events
- * @param queuedResponses answers that may wait for a stream's outlet before its watches fall behind (spec W-32)
- * @param queuedBytes the same in bytes
- * @param heldDeliveries live deliveries a stream keeps for watches that are still reading their history
- * @param heldBytes the same in bytes
- * @param pageRevisions revisions read from history at a time, and in one answer (spec W-15)
- * @param pageBytes approximate number of bytes read from history at a time
- * @param bufferedBytes the events of a revision are kept in memory up to this size; larger ones become a {@link StoredResponse}
- * @param maxResponseBytes a watch without {@code fragment} is canceled if one revision needs a larger response
- * @param budget memory for everything that all streams together keep for their clients
+ * @param progressInterval interval of progress notifications, without the jitter (spec W-21)
+ * @param budget the memory budget for everything that all streams together hold for their clients
  */
 public record WatchSettings(
         Duration progressInterval,
-        int fragmentBytes,
-        int liveMessages,
-        long liveBytes,
-        int queuedResponses,
-        long queuedBytes,
-        int heldDeliveries,
-        long heldBytes,
-        int pageRevisions,
-        long pageBytes,
-        long bufferedBytes,
-        long maxResponseBytes,
+        LiveLimit live,
+        QueueLimit queue,
+        BufferLimit buffer,
+        PageLimit page,
+        ResponseLimits response,
         MemoryBudgets.Share budget) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
@@ -40,34 +23,53 @@ public record WatchSettings(
     /** No limit of a stream falls below this, so that clients that do not read can only slow the others down. */
     private static final long MIN_BYTES = 4 * KIB;
 
-    /** A stream's limit in bytes at this moment. It falls as {@link #budget} fills up. */
-    long fairShare(long bytes) {
-        long held = budget.usedBytes();
-        long limit = budget.limitBytes();
-        long share = held < limit / 2 ? limit / 4 : held < limit ? limit / 256 : 0;
-        return Math.min(bytes, Math.max(share, MIN_BYTES));
-    }
+    /** The hub messages, and bytes of events, that a stream may leave unacknowledged before it becomes unsynced. */
+    public record LiveLimit(int messages, long bytes) {}
 
-    /** Heap for the lists that carry live events from the hub to all streams. The events themselves are shared. */
-    long routingBytes() {
-        return Math.max(liveBytes, budget.limitBytes() / 2);
-    }
+    /** The responses that may wait for a stream's sink before its watches become unsynced (spec W-32). */
+    public record QueueLimit(int responses, long bytes) {}
 
-    /** @param maxRequestBytes largest replicated command */
+    /** The live deliveries that a stream buffers for watches that are still reading history. */
+    public record BufferLimit(int deliveries, long bytes) {}
+
+    /** The revisions, and approximate bytes, that are read from history at a time for one response (spec W-15). */
+    public record PageLimit(int revisions, long bytes) {}
+
+    /**
+     * The size thresholds of a single response.
+     *
+     * @param fragmentBytes a response of at least this size is fragmented if the client asked for that (spec W-18)
+     * @param inMemoryBytes a revision with more bytes of events than this is sent as a {@link StoredResponse}
+     * @param maxBytes a watch without {@code fragment} is canceled if one revision needs a larger response
+     */
+    public record ResponseLimits(int fragmentBytes, long inMemoryBytes, long maxBytes) {}
+
+    /**
+     * Returns the production settings.
+     *
+     * @param maxRequestBytes size of the largest replicated command
+     */
     public static WatchSettings of(Duration progressInterval, int maxRequestBytes, MemoryBudgets memory) {
         return new WatchSettings(
                 progressInterval,
-                maxRequestBytes + 512 * KIB,
-                128,
-                4 * MIB,
-                128,
-                MIB,
-                1024,
-                2 * MIB,
-                1000,
-                MIB,
-                8 * MIB,
-                Integer.MAX_VALUE,
+                new LiveLimit(128, 4 * MIB),
+                new QueueLimit(128, MIB),
+                new BufferLimit(1024, 2 * MIB),
+                new PageLimit(1000, MIB),
+                new ResponseLimits(maxRequestBytes + 512 * KIB, 8 * MIB, Integer.MAX_VALUE),
                 memory.of(MemoryBudgets.Budget.WATCHES));
+    }
+
+    /** Returns the part of a per-stream byte limit that applies now. It shrinks as the {@link #budget} fills up. */
+    long fairShare(long bytes) {
+        long used = budget.usedBytes();
+        long limit = budget.limitBytes();
+        long share = used < limit / 2 ? limit / 4 : used < limit ? limit / 256 : 0;
+        return Math.min(bytes, Math.max(share, MIN_BYTES));
+    }
+
+    /** Returns the heap limit for the lists that carry live events from the hub to all streams, which share the events. */
+    long routingBytes() {
+        return Math.max(live.bytes(), budget.limitBytes() / 2);
     }
 }

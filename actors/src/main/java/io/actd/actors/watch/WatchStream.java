@@ -306,7 +306,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         }
         if (watch.next > published) {
             watch.state = Watcher.State.LIVE;
-        } else if (published - watch.next < settings.pageRevisions()) {
+        } else if (published - watch.next < settings.page().revisions()) {
             watch.state = Watcher.State.HOLDING;
             watch.joinedAt = published;
             unsynced.add(watch);
@@ -332,7 +332,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             return;
         }
         if (watch.spec.heapBytes(delivery.events(), source.store().get())
-                > settings.fairShare(settings.bufferedBytes())) {
+                > settings.fairShare(settings.response().inMemoryBytes())) {
             awaitLarge(watch, delivery.revision());
             return;
         }
@@ -489,7 +489,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         var response = measured.response();
         if (watch.state == Watcher.State.CANCELED && !active.started) {
             endTransfer(active);
-        } else if (response != null && response.sizeBytes() > settings.maxResponseBytes()) {
+        } else if (response != null
+                && response.sizeBytes() > settings.response().maxBytes()) {
             endTransfer(active);
             cancel(watch);
             var header = source.headers().at(storeRevision());

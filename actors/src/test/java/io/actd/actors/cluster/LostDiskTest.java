@@ -110,8 +110,7 @@ class LostDiskTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             ready(cluster);
             var other = cluster.member(1);
-            TestCluster.await(
-                    "all hear each other", () -> other.api().connections().isConnected(LOST));
+            TestCluster.await("connected", () -> other.api().connections().isConnected(LOST));
             for (int i = 0; i < 3; i++) ClusterDirectory.registerDisk(other.api(), LOST, DISK);
             ok(other.put("later", "v"));
             assertNull(other.api().state().members().find(DISK));

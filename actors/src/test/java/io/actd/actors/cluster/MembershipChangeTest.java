@@ -120,7 +120,7 @@ class MembershipChangeTest {
             TestCluster.await("leads", () -> joined.api().status().isLeader());
             ok(joined.put("k", "v"));
             cluster.network.heal();
-            TestCluster.await("level", () -> away.localValueOf("k").equals("v"));
+            TestCluster.await("caught up", () -> away.localValueOf("k").equals("v"));
         }
     }
 
@@ -133,7 +133,7 @@ class MembershipChangeTest {
             cluster.all().forEach(TestMember::kill);
             var one = cluster.member(1);
             one.start(); // one of four: it may miss other new members, so it asks the others
-            TestCluster.await("tells", () -> one.describe() instanceof Described);
+            TestCluster.await("described", () -> one.describe() instanceof Described);
             var reported = ((Described) one.describe()).cluster().members();
             assertEquals(
                     List.of(1L, 2L, 3L, 4L),
@@ -161,7 +161,7 @@ class MembershipChangeTest {
     void peersConnectedTooBriefly_strictCheckRejectsAdd() { // spec M-7, OP-55
         try (var cluster = TestCluster.ofThree(dir, MemberConfig.Reconfiguration.DEFAULTS)) {
             var follower = cluster.follower();
-            TestCluster.await("hears both", () -> cluster.without(follower).stream()
+            TestCluster.await("connected to both peers", () -> cluster.without(follower).stream()
                     .allMatch(peer -> follower.api().connections().isConnected(peer.id)));
             assertRejected(
                     EtcdError.UNHEALTHY, follower.change(add(4, true))); // it has not been connected for long enough
@@ -212,7 +212,7 @@ class MembershipChangeTest {
             assertEquals(
                     ExitReason.STOPPED, awaitResult(leader.api().whenExited().toCompletableFuture()));
             var next = cluster.leaderAmong(others);
-            assertEquals(next.id, leader.api().status().leader(), "it saw the other lead before it ended");
+            assertEquals(next.id, leader.api().status().leader(), "it saw the other lead before it exited");
         }
     }
 }

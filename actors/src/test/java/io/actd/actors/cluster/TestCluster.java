@@ -171,33 +171,25 @@ final class TestCluster implements AutoCloseable {
 
     private MemberConfig config(Member self, MemberConfig.Start start, List<Member> initial, String version) {
         var home = dir.resolve("m" + self.getID());
-        return new MemberConfig(
-                self.toBuilder()
-                        .addClientURLs("http://127.0.0.1:" + (23700 + self.getID()))
-                        .build(),
-                CLUSTER_ID,
-                start,
-                initial,
-                home,
-                home.resolve("member").resolve("wal"),
-                5,
-                HEARTBEAT,
-                electionTimeout,
-                true,
-                true,
-                1000,
-                500,
-                0,
-                0,
-                1_572_864,
-                Duration.ofMinutes(10),
-                LEASE_CHECKPOINTS,
-                1000,
-                Duration.ofMillis(10),
-                new MemberConfig.AutoCompaction.Revisions(KEPT_REVISIONS),
-                reconfiguration,
-                version,
-                corruptionChecks);
+        return MemberConfig.builder(
+                        self.toBuilder()
+                                .addClientURLs("http://127.0.0.1:" + (23700 + self.getID()))
+                                .build(),
+                        CLUSTER_ID,
+                        home)
+                .start(start)
+                .initialMembers(initial)
+                .heartbeat(HEARTBEAT)
+                .electionTimeout(electionTimeout)
+                .snapshotCount(1000)
+                .catchupEntries(500)
+                .quotaBytes(0)
+                .leaseCheckpointInterval(LEASE_CHECKPOINTS)
+                .autoCompaction(new MemberConfig.AutoCompaction.Revisions(KEPT_REVISIONS))
+                .reconfiguration(reconfiguration)
+                .serverVersion(version)
+                .corruptionChecks(corruptionChecks)
+                .build();
     }
 
     TestMember member(long id) {

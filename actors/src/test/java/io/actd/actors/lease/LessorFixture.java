@@ -30,7 +30,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** A lessor with its own member, and a clock that the test advances. */
 final class LessorFixture implements AutoCloseable {
-    static final LessorSettings SETTINGS = new LessorSettings(Duration.ofMillis(500), 1000, 300_000, 1000, 7000);
+    static final LessorSettings SETTINGS =
+            LessorSettings.of(Duration.ofSeconds(1), Duration.ofMinutes(5), Duration.ofSeconds(7));
     private static final Duration STEP = SETTINGS.tick();
 
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());

@@ -4,14 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.lease.SingleMemberLog;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutRequest;
@@ -81,31 +79,11 @@ class AutoCompactorTest {
     }
 
     private static MemberConfig config(AutoCompaction mode) {
-        return new MemberConfig(
-                Member.getDefaultInstance(),
-                9,
-                MemberConfig.Start.BOOTSTRAP,
-                List.of(),
-                Path.of("none"),
-                Path.of("none"),
-                5,
-                Duration.ofMillis(100),
-                Duration.ofSeconds(1),
-                true,
-                true,
-                10_000,
-                5000,
-                0,
-                0,
-                1 << 20,
-                Duration.ofMinutes(10),
-                Duration.ofMinutes(5),
-                1000,
-                Duration.ofMillis(10),
-                mode,
-                MemberConfig.Reconfiguration.DEFAULTS,
-                ServerVersion.CURRENT.toString(),
-                CorruptionCheckSettings.NONE);
+        return MemberConfig.builder(Member.getDefaultInstance(), 9, Path.of("none"))
+                .quotaBytes(0)
+                .maxRequestBytes(1 << 20)
+                .autoCompaction(mode)
+                .build();
     }
 
     private void puts(int count) {

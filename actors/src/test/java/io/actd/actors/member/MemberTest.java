@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.corruption.CorruptionCheckSettings;
+import io.actd.actors.peer.PeerNetwork;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Clock;
@@ -19,7 +19,6 @@ import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -74,35 +73,20 @@ class MemberTest {
                 .addPeerURLs("http://127.0.0.1:23800")
                 .addClientURLs("http://127.0.0.1:23790")
                 .build();
-        var config = new MemberConfig(
-                self,
-                0x48276a8f75b6a87L,
-                MemberConfig.Start.BOOTSTRAP,
-                List.of(self.toBuilder().clearClientURLs().build()),
-                dir,
-                dir.resolve("member").resolve("wal"),
-                5,
-                Duration.ofMillis(100),
-                Duration.ofSeconds(1),
-                true,
-                true,
-                1000,
-                500,
-                2L << 30,
-                diskReserveBytes,
-                1_572_864,
-                Duration.ofMinutes(10),
-                Duration.ofMinutes(5),
-                1000,
-                Duration.ofMillis(10),
-                MemberConfig.AutoCompaction.Off.INSTANCE,
-                MemberConfig.Reconfiguration.DEFAULTS,
-                ServerVersion.CURRENT.toString(),
-                CorruptionCheckSettings.NONE);
+        var config = MemberConfig.builder(self, 0x48276a8f75b6a87L, dir)
+                .snapshotCount(1000)
+                .catchupEntries(500)
+                .diskReserveBytes(diskReserveBytes)
+                .build();
         var environment = new Environment(Clock.system(), disk, new Random(7), failpoints);
         var ready = new CompletableFuture<MemberApi>();
         var system = ActorSystem.create(
-                io.actd.actors.member.Member.create(config, environment, storage, MemberMetrics.NONE, ready), "actd");
+                io.actd.actors.member.Member.create(
+                        config,
+                        new MemberDependencies(environment, storage, PeerNetwork.NONE, MemberMetrics.NONE),
+                        opened -> {},
+                        ready),
+                "actd");
         systems.add(system);
         return new Running(system, ready.get(30, TimeUnit.SECONDS));
     }

@@ -168,7 +168,7 @@ class SnapshotTransferTest {
 
     private static SnapshotChunk withBytes(SnapshotChunk c, byte[] bytes) {
         return new SnapshotChunk(
-                c.from(), c.to(), c.transferId(), c.mark(), c.seq(), c.last(), ByteString.copyFrom(bytes));
+                c.from(), c.to(), c.transferId(), c.metadata(), c.seq(), c.last(), ByteString.copyFrom(bytes));
     }
 
     @Test

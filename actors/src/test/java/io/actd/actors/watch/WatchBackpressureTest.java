@@ -74,8 +74,8 @@ class WatchBackpressureTest {
         int first = slow.inbox.size();
         slow.readOnce();
         int both = slow.inbox.size();
-        assertTrue(first <= WatchFixture.SETTINGS.queuedResponses(), () -> first + " in the first batch");
-        assertTrue(both - first <= WatchFixture.SETTINGS.queuedResponses(), () -> both + " in two batches");
+        assertTrue(first <= WatchFixture.SETTINGS.queue().responses(), () -> first + " in the first batch");
+        assertTrue(both - first <= WatchFixture.SETTINGS.queue().responses(), () -> both + " in two batches");
     }
 
     @Test
@@ -121,7 +121,7 @@ class WatchBackpressureTest {
         fixture.puts(1);
         // The number of accepted requests depends on how far the stream got with the puts. Never all of them fit.
         int accepted = slow.accepted.get();
-        assertTrue(accepted <= 1 + WatchFixture.SETTINGS.queuedResponses(), () -> accepted + " requests accepted");
+        assertTrue(accepted <= 1 + WatchFixture.SETTINGS.queue().responses(), () -> accepted + " requests accepted");
         disk.release();
         slow.startReading();
         fixture.await(() -> slow.accepted.get() == 101);
@@ -144,7 +144,7 @@ class WatchBackpressureTest {
         fixture.puts(10);
         client.created(watch("k", "l").setStartRevision(1));
         var reading = disk.take();
-        fixture.puts(WatchFixture.SETTINGS.heldDeliveries() + 500);
+        fixture.puts(WatchFixture.SETTINGS.buffer().deliveries() + 500);
         fixture.awaitCounts(1, 1, 1);
         client.requestProgress();
         fixture.await(() -> client.accepted.get() == 2);
@@ -161,7 +161,7 @@ class WatchBackpressureTest {
         // Each put is published as one batch, while a request that waits for this thread keeps the stream busy.
         var gate = new CountDownLatch(1);
         client.tell(new WatchStream.Request(WatchRequest.getDefaultInstance(), () -> awaitQuietly(gate)));
-        fixture.puts(WatchFixture.SETTINGS.liveMessages() + 200);
+        fixture.puts(WatchFixture.SETTINGS.live().messages() + 200);
         gate.countDown();
         disk.release();
         assertExactly(2, fixture.store.revision(), client.eventsUpTo(fixture.store.revision()));

@@ -42,20 +42,11 @@ final class WatchFixture implements AutoCloseable {
 
     /** The usual settings with other limits on memory. */
     static WatchSettings settings(long heapBytes, int fragmentBytes, long maxResponseBytes) {
+        var usual = WatchSettings.of(PROGRESS, 0, MemoryBudgets.ofHeap(heapBytes));
+        var response =
+                new WatchSettings.ResponseLimits(fragmentBytes, usual.response().inMemoryBytes(), maxResponseBytes);
         return new WatchSettings(
-                PROGRESS,
-                fragmentBytes,
-                128,
-                4 << 20,
-                128,
-                1 << 20,
-                1024,
-                2 << 20,
-                1000,
-                1 << 20,
-                8 << 20,
-                maxResponseBytes,
-                waiting(heapBytes));
+                PROGRESS, usual.live(), usual.queue(), usual.buffer(), usual.page(), response, usual.budget());
     }
 
     /** The memory share for all streams together, with a heap of that size. */

@@ -24,17 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WatchGuaranteesTest {
     private static final WatchSettings TIGHT = new WatchSettings(
             WatchFixture.PROGRESS,
-            600,
-            3,
-            2000,
-            4,
-            2000,
-            5,
-            2000,
-            7,
-            1500,
-            500,
-            Integer.MAX_VALUE,
+            new WatchSettings.LiveLimit(3, 2000),
+            new WatchSettings.QueueLimit(4, 2000),
+            new WatchSettings.BufferLimit(5, 2000),
+            new WatchSettings.PageLimit(7, 1500),
+            new WatchSettings.ResponseLimits(600, 500, Integer.MAX_VALUE),
             WatchFixture.waiting(20_000));
 
     private static final int STEPS = 1500;

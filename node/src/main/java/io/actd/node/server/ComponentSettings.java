@@ -56,31 +56,29 @@ final class ComponentSettings {
     static MemberConfig member(NodeConfig config, MemberIdentity identity) {
         var raft = config.raft();
         var storage = config.storage();
-        return new MemberConfig(
-                identity.self(),
-                identity.clusterId(),
-                identity.start(),
-                identity.members(),
-                config.dataDir(),
-                config.walDir(),
-                storage.logRetention().maxWals(),
-                raft.heartbeat(),
-                raft.electionTimeout(),
-                raft.preVote(),
-                raft.initialTickAdvance(),
-                storage.logRetention().snapshotCount(),
-                storage.logRetention().catchupEntries(),
-                storage.quota().backendBytes(),
-                storage.quota().diskReserveBytes(),
-                config.api().limits().maxRequestBytes(),
-                config.api().watchProgressInterval(),
-                config.leaseCheckpointInterval(),
-                storage.compaction().batchLimit(),
-                storage.compaction().pause(),
-                storage.compaction().auto(),
-                config.raft().reconfiguration(),
-                ServerVersion.CURRENT.toString(),
-                config.storage().corruptionChecks());
+        return MemberConfig.builder(identity.self(), identity.clusterId(), config.dataDir())
+                .start(identity.start())
+                .initialMembers(identity.members())
+                .walDir(config.walDir())
+                .maxWals(storage.logRetention().maxWals())
+                .heartbeat(raft.heartbeat())
+                .electionTimeout(raft.electionTimeout())
+                .preVote(raft.preVote())
+                .initialTickAdvance(raft.initialTickAdvance())
+                .snapshotCount(storage.logRetention().snapshotCount())
+                .catchupEntries(storage.logRetention().catchupEntries())
+                .quotaBytes(storage.quota().backendBytes())
+                .diskReserveBytes(storage.quota().diskReserveBytes())
+                .maxRequestBytes(config.api().limits().maxRequestBytes())
+                .watchProgressInterval(config.api().watchProgressInterval())
+                .leaseCheckpointInterval(config.leaseCheckpointInterval())
+                .compactionBatchLimit(storage.compaction().batchLimit())
+                .compactionPause(storage.compaction().pause())
+                .autoCompaction(storage.compaction().auto())
+                .reconfiguration(config.raft().reconfiguration())
+                .serverVersion(ServerVersion.CURRENT.toString())
+                .corruptionChecks(config.storage().corruptionChecks())
+                .build();
     }
 
     static ApiConfig api(NodeConfig config, Security security) {

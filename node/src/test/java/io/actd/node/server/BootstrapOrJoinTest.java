@@ -176,7 +176,7 @@ class BootstrapOrJoinTest {
 
         slow.respond(new Starting(7, Incarnation.forced(0xbb, 0)));
         kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
-            assertTrue(joiner.waitReason().contains("history aa at " + running + "; history bb at " + third));
+            assertTrue(joiner.waitReason().contains("incarnation aa at " + running + "; incarnation bb at " + third));
             return null;
         });
         slow.respond(described(0xbb, Map.of(2L, 9L)));

@@ -1,8 +1,6 @@
 package io.actd.simulation;
 
-import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,30 +22,15 @@ public final class MemberSettings {
      */
     public static MemberConfig of(Plan plan, Member self, List<Member> initial) {
         var dataDir = Path.of("/" + self.getName());
-        return new MemberConfig(
-                self,
-                CLUSTER_ID,
-                MemberConfig.Start.BOOTSTRAP,
-                initial,
-                dataDir,
-                dataDir.resolve("member").resolve("wal"),
-                2,
-                Duration.ofMillis(100),
-                ELECTION_TIMEOUT,
-                true,
-                true,
-                plan.snapshotCount(),
-                plan.catchupEntries(),
-                2L << 30,
-                0,
-                1_572_864,
-                Duration.ofSeconds(2),
-                LEASE_CHECKPOINT_INTERVAL,
-                10,
-                Duration.ofMillis(10),
-                MemberConfig.AutoCompaction.Off.INSTANCE,
-                MemberConfig.Reconfiguration.DEFAULTS,
-                ServerVersion.CURRENT.toString(),
-                CorruptionCheckSettings.NONE);
+        return MemberConfig.builder(self, CLUSTER_ID, dataDir)
+                .initialMembers(initial)
+                .maxWals(2)
+                .electionTimeout(ELECTION_TIMEOUT)
+                .snapshotCount(plan.snapshotCount())
+                .catchupEntries(plan.catchupEntries())
+                .watchProgressInterval(Duration.ofSeconds(2))
+                .leaseCheckpointInterval(LEASE_CHECKPOINT_INTERVAL)
+                .compactionBatchLimit(10)
+                .build();
     }
 }

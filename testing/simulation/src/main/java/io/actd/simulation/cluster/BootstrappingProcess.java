@@ -13,7 +13,6 @@ import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -112,7 +111,7 @@ final class BootstrappingProcess {
         switch (self.ignoresDiskIdentity() && status == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : status) {
             case REGISTERED, FIRST -> {
                 done = true;
-                var config = joining(flags, registered.get().getID(), running.members());
+                var config = flags.rejoinAs(registered.get().getID(), running.members());
                 onBootstrapped.accept(config, running.incarnation());
             }
             case AWAITING_REGISTRATION, MISMATCH -> {
@@ -121,34 +120,5 @@ final class BootstrappingProcess {
                 if (done) self.discardData();
             }
         }
-    }
-
-    /** Returns the configuration with which a member joins a cluster of these members under this id. */
-    static MemberConfig joining(MemberConfig before, long id, List<Member> members) {
-        return new MemberConfig(
-                before.self().toBuilder().setID(id).build(),
-                before.clusterId(),
-                MemberConfig.Start.JOIN,
-                members,
-                before.dataDir(),
-                before.walDir(),
-                before.maxWals(),
-                before.heartbeat(),
-                before.electionTimeout(),
-                before.preVote(),
-                before.initialTickAdvance(),
-                before.snapshotCount(),
-                before.catchupEntries(),
-                before.quotaBytes(),
-                before.diskReserveBytes(),
-                before.maxRequestBytes(),
-                before.watchProgressInterval(),
-                before.leaseCheckpointInterval(),
-                before.compactionBatchLimit(),
-                before.compactionPause(),
-                before.autoCompaction(),
-                before.reconfiguration(),
-                before.serverVersion(),
-                before.corruptionChecks());
     }
 }

@@ -162,8 +162,8 @@ public final class Host {
     /** Gives the stopped host an empty disk, and configures it to join a cluster of these members with this id. */
     public void recommission(long id, List<Member> members) {
         if (isRunning()) throw new IllegalStateException(name + " is running");
-        config = BootstrappingProcess.joining(config, id, members);
-        flags = BootstrappingProcess.joining(flags, id, flags.initialMembers());
+        config = config.rejoinAs(id, members);
+        flags = flags.rejoinAs(id, flags.initialMembers());
         disk.replace();
         inService = true;
         exitAllowed = false;

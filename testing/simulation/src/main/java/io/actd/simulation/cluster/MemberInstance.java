@@ -137,7 +137,7 @@ final class MemberInstance {
         try {
             long memberId =
                     Wal.readMetadata(environment.disk(), host.flags().walDir()).memberId();
-            return BootstrappingProcess.joining(host.flags(), memberId, List.of());
+            return host.flags().rejoinAs(memberId, List.of());
         } catch (CorruptWalException unreadable) {
             return host.config();
         }

@@ -14,7 +14,7 @@ final class MessageText {
                 switch (message) {
                     case PeerMessage.Raft raft -> digest(raft.message());
                     case PeerMessage.SnapshotChunk chunk ->
-                        mix(101, chunk.mark().index(), chunk.seq());
+                        mix(101, chunk.metadata().index(), chunk.seq());
                     case PeerMessage.SnapshotAck ack -> mix(102, ack.nextSeq(), ack.complete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Leaving leaving -> 106;
@@ -69,7 +69,8 @@ final class MessageText {
                 + switch (message) {
                     case PeerMessage.Raft raft -> of(raft.message());
                     case PeerMessage.SnapshotChunk chunk ->
-                        "SnapshotChunk " + chunk.mark().index() + " #" + chunk.seq() + (chunk.last() ? " last" : "");
+                        "SnapshotChunk " + chunk.metadata().index() + " #" + chunk.seq()
+                                + (chunk.last() ? " last" : "");
                     case PeerMessage.SnapshotAck ack ->
                         "SnapshotAck #" + ack.nextSeq() + (ack.complete() ? " complete" : "") + ack.failure();
                     case PeerMessage.Alive alive -> "Alive";

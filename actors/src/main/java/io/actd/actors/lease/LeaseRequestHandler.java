@@ -1,0 +1,133 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ReadApi;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import org.jspecify.annotations.Nullable;
+
+/** Serves keep-alive and TTL requests on the leader (spec L-10 to L-16). Confined to the {@link Lessor}. */
+final class LeaseRequestHandler {
+    private final ReadApi member;
+    private final LessorLeadership leadership;
+    private final LeaseProposer proposer;
+    private final LeaseRevoker revoker;
+    private final LeaseResponses responses;
+    private final MemberMetrics metrics;
+
+    LeaseRequestHandler(
+            ReadApi member,
+            LessorLeadership leadership,
+            LeaseProposer proposer,
+            LeaseRevoker revoker,
+            LeaseResponses responses,
+            MemberMetrics metrics) {
+        this.member = member;
+        this.leadership = leadership;
+        this.proposer = proposer;
+        this.revoker = revoker;
+        this.responses = responses;
+        this.metrics = metrics;
+    }
+
+    void onKeepAlive(Lessor.KeepAlive request) {
+        renew(new PendingKeepAlive(request, responses.storeRevision(), false));
+    }
+
+    void onKeepAliveChecked(Lessor.KeepAliveChecked checked) {
+        if (checked.error() != null) {
+            checked.keepAlive().request().reject(checked.error());
+            return;
+        }
+        trackIfApplied(checked.keepAlive().leaseId());
+        renew(checked.keepAlive());
+    }
+
+    void onCheckpointCleared(Lessor.CheckpointCleared cleared) {
+        cleared.lease().clearsInFlight--;
+        if (cleared.outcome() instanceof Outcome.Failure failure) {
+            cleared.keepAlive().reply().complete(failure);
+            return;
+        }
+        cleared.lease().checkpointSeconds = 0;
+        renew(cleared.keepAlive());
+    }
+
+    private void renew(PendingKeepAlive keepAlive) {
+        var leases = leadership.leases();
+        if (leases == null) {
+            keepAlive.request().reject(EtcdError.LEADER_CHANGED);
+            return;
+        }
+        var lease = findApplied(leases, keepAlive.leaseId());
+        if (!keepAlive.confirmed() && (lease == null || mayBeStale())) {
+            proposer.whenApplied(error -> new Lessor.KeepAliveChecked(keepAlive.asConfirmed(), error));
+        } else if (lease == null) {
+            responses.sendNotFound(keepAlive);
+        } else if (lease.isExpired(leadership.nowMillis())) {
+            revoker.awaitRevocation(lease, keepAlive);
+        } else if (lease.checkpointSeconds > 0) {
+            // Cleared before the response: otherwise the next leader would expire the renewed lease too early.
+            lease.clearsInFlight++;
+            proposer.clearCheckpoint(
+                    leadership.term(), lease, outcome -> new Lessor.CheckpointCleared(lease, keepAlive, outcome));
+        } else {
+            leases.renew(lease, leadership.nowMillis());
+            metrics.leaseRenewed();
+            responses.sendRenewed(keepAlive, lease.ttlSeconds);
+        }
+    }
+
+    void onTimeToLive(Lessor.TimeToLive request) {
+        serveTimeToLive(request, false);
+    }
+
+    void onTimeToLiveChecked(Lessor.TimeToLiveChecked checked) {
+        if (checked.error() != null) {
+            checked.request().reject(checked.error());
+            return;
+        }
+        trackIfApplied(checked.request().leaseId());
+        serveTimeToLive(checked.request(), true);
+    }
+
+    private void serveTimeToLive(Lessor.TimeToLive request, boolean confirmed) {
+        var leases = leadership.leases();
+        if (leases == null) {
+            request.reject(EtcdError.LEADER_CHANGED);
+            return;
+        }
+        var lease = findApplied(leases, request.leaseId());
+        if (!confirmed && (lease == null || mayBeStale()))
+            proposer.whenApplied(error -> new Lessor.TimeToLiveChecked(request, error));
+        else if (lease == null) responses.sendUnknownLease(request);
+        else responses.sendTimeToLive(request, lease.ttlSeconds, lease.expiresAt - leadership.nowMillis());
+    }
+
+    /**
+     * Returns whether the local view of a lease may be stale, so that the request needs a linearizable read first
+     * (spec L-13, faults L3).
+     *
+     * <p>Another member may already have acknowledged a committed revocation that is not applied here. And if there are
+     * other voters, one of them may have been elected and have revoked the lease without this member's knowledge. A
+     * single other voter is enough for that, because a removed leader keeps leading for a while.
+     */
+    private boolean mayBeStale() {
+        var state = member.state();
+        return state.appliedIndex() < member.status().commitIndex()
+                || state.membership().voters().stream().anyMatch(voter -> voter != member.memberId());
+    }
+
+    /** Returns null also for a lease whose revocation is applied but whose {@link Lessor.Changed} has not arrived. */
+    private @Nullable TrackedLease findApplied(LeaseExpiryQueue leases, long leaseId) {
+        return member.state().leases().find(leaseId) == null ? null : leases.find(leaseId);
+    }
+
+    /** Tracks a lease whose grant is applied but whose {@link Lessor.Changed} has not arrived. */
+    private void trackIfApplied(long leaseId) {
+        var leases = leadership.leases();
+        if (leases == null || leases.find(leaseId) != null) return;
+        var info = member.state().leases().find(leaseId);
+        if (info != null) leases.grant(leaseId, info.ttlSeconds(), info.grantId(), leadership.nowMillis());
+    }
+}

@@ -1,0 +1,95 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Revokes expired leases (spec L-5), and holds their keep-alives until the revocation is applied (spec L-12). Confined
+ * to the {@link Lessor}.
+ */
+final class LeaseRevoker {
+    private static final int MAX_IN_FLIGHT = 100;
+
+    private final LessorLeadership leadership;
+    private final LeaseProposer proposer;
+    private final LeaseResponses responses;
+    private final LessorSettings settings;
+    private final MemberMetrics metrics;
+
+    /** Proposed revocations without an outcome, including those of earlier terms. */
+    private int inFlight;
+
+    /** Keep-alives in the {@link TrackedLease#waiters} of all leases. */
+    private int waiting;
+
+    LeaseRevoker(
+            LessorLeadership leadership,
+            LeaseProposer proposer,
+            LeaseResponses responses,
+            LessorSettings settings,
+            MemberMetrics metrics) {
+        this.leadership = leadership;
+        this.proposer = proposer;
+        this.responses = responses;
+        this.settings = settings;
+        this.metrics = metrics;
+    }
+
+    /** Proposes revocations up to the limit; each one that completes frees a slot for the next. */
+    void revokeExpired(LeaseExpiryQueue leases) {
+        for (var lease : leases.pollExpired(leadership.nowMillis(), MAX_IN_FLIGHT - inFlight)) {
+            inFlight++;
+            proposer.revoke(leadership.term(), lease, outcome -> new Lessor.RevokeCompleted(lease, outcome));
+        }
+    }
+
+    void onRevokeCompleted(TrackedLease lease, Outcome outcome) {
+        inFlight--;
+        var leases = leadership.leases();
+        if (leases == null) return;
+        if (outcome instanceof Outcome.Success) metrics.leaseExpired();
+        // After a new grant or a new promotion, the ID belongs to another object.
+        if (leases.find(lease.id) == lease) {
+            long now = leadership.nowMillis();
+            switch (outcome) {
+                // Lessor.Changed removes the lease; if that message never arrives, the revocation is retried.
+                case Outcome.Success success -> leases.retry(lease, now + settings.requestTimeoutMillis());
+                case Outcome.Failure failure when failure.error() == EtcdError.LEASE_NOT_FOUND -> onRevoked(lease.id);
+                case Outcome.Failure failure ->
+                    leases.retry(lease, now + settings.tick().toMillis());
+            }
+        }
+        revokeExpired(leases);
+    }
+
+    /** Stops tracking a lease that no longer exists, and responds to the keep-alives that waited for that. */
+    void onRevoked(long leaseId) {
+        var leases = leadership.leases();
+        var lease = leases == null ? null : leases.remove(leaseId);
+        if (lease == null) return;
+        waiting -= lease.waiters.size();
+        lease.waiters.forEach(responses::sendNotFound);
+    }
+
+    /** Holds the keep-alive of an expired lease until {@link #onRevoked}. */
+    void awaitRevocation(TrackedLease lease, PendingKeepAlive keepAlive) {
+        if (waiting >= Lessor.MAX_WAITING) {
+            keepAlive.request().reject(EtcdError.TOO_MANY_REQUESTS);
+            return;
+        }
+        waiting++;
+        lease.waiters.add(keepAlive);
+    }
+
+    /** Returns all held keep-alives, for the caller to reject when it discards the expiry queue. */
+    List<PendingKeepAlive> drainWaiters() {
+        var waiters = new ArrayList<PendingKeepAlive>(waiting);
+        var leases = leadership.leases();
+        if (leases != null && waiting > 0) leases.all().forEach(lease -> waiters.addAll(lease.waiters));
+        waiting = 0;
+        return waiters;
+    }
+}
