@@ -9,10 +9,11 @@ import io.actd.grpc.concurrency.ElectionService;
 import io.actd.grpc.concurrency.LockService;
 import io.actd.grpc.concurrency.WaitQueues;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.http.HttpEndpoints;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.limit.ClientLimits;
-import io.actd.grpc.limit.OpenCallBudget;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.service.AuthService;
@@ -69,16 +70,16 @@ public final class ApiServer {
         this.config = config;
         this.memory = member.memory();
         this.materializer = SystemMaterializer.get(system).materializer();
-        this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
+        this.limits = new ClientLimits(config.connections().maxPerAddress(), metrics);
         var access = new AccessControl(member, config.auth());
         var table = registerServices(system, member, access, config, metrics, serving, limits);
         var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
         this.pipeline = new CallPipeline(member, access::admit, metrics, system, config.electionTimeout(), audit);
         var timeout = system.settings().config().getDuration("actd.api.request-patience");
-        this.grpcHandler =
-                new GrpcHandler(table, pipeline, config.maxReceiveBytes(), materializer, member, limits, timeout);
-        var gateway = config.gateway()
-                ? new Gateway(table, pipeline, config.maxReceiveBytes(), system, memory, timeout)
+        this.grpcHandler = new GrpcHandler(
+                table, pipeline, config.requests().maxReceiveBytes(), materializer, member, limits, timeout);
+        var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)
+                ? new Gateway(table, pipeline, config.requests().maxReceiveBytes(), system, memory, timeout)
                 : null;
         this.httpEndpoints = new HttpEndpoints(member, config, metrics, materializer, gateway, serving);
     }
@@ -109,10 +110,11 @@ public final class ApiServer {
             BooleanSupplier serving,
             ClientLimits limits) {
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
-        var proposer = new Proposer(member, member, access, config.maxRequestBytes());
-        var openCalls = new OpenCallBudget(member.memory().of(MemoryBudgets.Budget.OPEN_CALLS), limits);
+        var proposer = new Proposer(member, member, access, config.requests().maxRequestBytes());
+        var openCalls = CallBudget.forOpenCalls(member.memory(), limits);
         var waitQueues = new WaitQueues(member, member, member, proposer, access, openCalls);
-        var watches = new WatchService(member, access, member.memory(), limits, member.listExecutor());
+        var watches =
+                new WatchService(member, access, CallBudget.forWatches(member.memory(), limits), member.listExecutor());
         var table = new MethodTable(metrics);
         table.add(KV.description, new KvService(member, proposer, access, config, metrics, dispatcher));
         table.add(Watch.description, watches);

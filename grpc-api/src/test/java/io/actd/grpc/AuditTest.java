@@ -15,8 +15,6 @@ import com.google.protobuf.DynamicMessage;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.audit.AuditConfig.Kind;
 import io.actd.grpc.audit.AuditSink;
-import io.actd.grpc.auth.AuthConfig;
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
@@ -76,7 +74,9 @@ class AuditTest {
 
     private TestServer start(Set<Kind> kinds, String... prefixes) throws Exception {
         var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
-        var config = ApiConfig.defaults("3.7.1").with(AuthConfig.DEFAULTS, new AuditConfig(lines, kinds, wanted));
+        var settings = new TestApiConfig();
+        settings.audit = new AuditConfig(lines, kinds, wanted);
+        var config = settings.build("3.7.1");
         return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api);
     }
 
@@ -154,8 +154,10 @@ class AuditTest {
             var capacity = new CompletableFuture<Void>();
             lines.capacity = capacity;
             var waiting = CompletableFuture.runAsync(() -> put(server, "a", "1"), task -> new Thread(task).start());
+            await("the put waits for the sink", () -> capacity.getNumberOfDependents() > 0);
             lines.capacity = CompletableFuture.completedFuture(null);
-            TestServer.await("the other call", () -> get(server, "b", "").getCount() == 0);
+            assertEquals(0, get(server, "a", "").getCount());
+            assertFalse(waiting.isDone());
             capacity.complete(null);
             waiting.get(60, TimeUnit.SECONDS);
             assertEquals(1, get(server, "a", "").getCount());

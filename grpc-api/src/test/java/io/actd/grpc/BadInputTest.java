@@ -4,7 +4,6 @@ import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.protocol.api.PutRequest;
@@ -41,7 +40,7 @@ class BadInputTest {
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")))) {
             var context = certificates.server(false);
             server = TestServer.start(
-                    dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
+                    dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
             client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_2)
                     .sslContext(certificates.client(""))

@@ -81,7 +81,7 @@ class CompactedRangeStreamTest {
             assertEquals("etcdserver: mvcc: required revision has been compacted", status.getDescription());
             assertTrue(
                     reader.keyValues.get() >= 10 && reader.keyValues.get() < KEY_VALUES,
-                    () -> reader.keyValues + " pairs");
+                    () -> reader.keyValues + " key-values");
         }
     }
 }

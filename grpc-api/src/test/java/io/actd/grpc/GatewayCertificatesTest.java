@@ -3,7 +3,6 @@ package io.actd.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.grpc.auth.AuthConfig;
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import java.net.URI;
@@ -19,11 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayCertificatesTest {
     @Test
     void commonNameOnGateway_isRejected(@TempDir Path dir) throws Exception { // spec wire.md §8.6, A-33
-        var auth = new AuthConfig(AuthConfig.DEFAULTS.tokens(), true, 4);
+        var settings = new TestApiConfig();
+        settings.auth = new AuthConfig(AuthConfig.DEFAULTS.tokens(), true, 4);
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
                 var server = TestServer.start(
                         dir,
-                        ApiConfig.defaults("3.7.1").with(auth, null),
+                        settings.build("3.7.1"),
                         ApiMetrics.NONE,
                         2L << 30,
                         api -> api,

@@ -10,7 +10,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.protocol.Outcome;
@@ -46,7 +45,7 @@ class GatewayTest {
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")))) {
             var context = certificates.server(false);
             server = TestServer.start(
-                    dir, ApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
+                    dir, TestApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
             client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_2)
                     .sslContext(certificates.client(""))

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
-import io.actd.grpc.auth.AuthConfig;
-import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiConfig.ConnectionLimits;
+import io.actd.grpc.config.ApiConfig.HttpAccess;
+import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
@@ -36,23 +37,10 @@ class HttpEndpointsTest {
                 return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
             }
         };
-        var defaults = ApiConfig.defaults("3.6.0");
-        var config = new ApiConfig(
-                "3.6.0",
-                defaults.maxRequestBytes(),
-                defaults.maxTxnOps(),
-                defaults.quotaBytes(),
-                -1,
-                0,
-                Duration.ofSeconds(1),
-                Duration.ZERO,
-                Duration.ZERO,
-                Set.of("http://good.example"),
-                Set.of("127.0.0.1"),
-                false,
-                true,
-                AuthConfig.DEFAULTS,
-                null);
+        var settings = new TestApiConfig();
+        settings.connections = new ConnectionLimits(-1, 0, new KeepAlive(Duration.ZERO, Duration.ZERO));
+        settings.httpAccess = new HttpAccess(Set.of("http://good.example"), Set.of("127.0.0.1"));
+        var config = settings.build("3.6.0");
         server = TestServer.start(dir, config, metrics, 2L << 30, api -> api);
     }
 

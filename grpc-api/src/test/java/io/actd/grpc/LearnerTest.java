@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberAddResponse;
@@ -48,7 +47,7 @@ class LearnerTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         var view = new CompletableFuture<FaultInjectingMember>();
-        server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
+        server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
             view.complete(new FaultInjectingMember(api));
             return view.join();
         });

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiConfig.ConnectionLimits;
+import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.Limit;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -63,24 +64,10 @@ class LimitsTest {
     }
 
     private TestServer start(int connections, int streams, String settings) throws Exception {
-        var defaults = ApiConfig.defaults("3.7.1");
-        var config = new ApiConfig(
-                defaults.serverVersion(),
-                defaults.maxRequestBytes(),
-                defaults.maxTxnOps(),
-                defaults.quotaBytes(),
-                streams,
-                connections,
-                defaults.electionTimeout(),
-                Duration.ofMillis(100),
-                pingTimeout,
-                defaults.corsOrigins(),
-                defaults.hostWhitelist(),
-                false,
-                true,
-                defaults.auth(),
-                null);
-        return TestServer.start(dir, config, metrics, 2L << 30, api -> api, null, settings);
+        var config = new TestApiConfig();
+        config.connections =
+                new ConnectionLimits(streams, connections, new KeepAlive(Duration.ofMillis(100), pingTimeout));
+        return TestServer.start(dir, config.build("3.7.1"), metrics, 2L << 30, api -> api, null, settings);
     }
 
     /** A bare HTTP/2 connection. */

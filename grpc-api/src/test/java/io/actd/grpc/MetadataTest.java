@@ -4,7 +4,6 @@ import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
@@ -47,7 +46,7 @@ class MetadataTest {
                 REQUESTS.merge((stream ? "stream " : "unary ") + version, 1, Integer::sum);
             }
         };
-        server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
+        server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
     }
 
     @AfterAll

@@ -3,7 +3,6 @@ package io.actd.grpc;
 import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
@@ -33,7 +32,7 @@ class ReadLatencyMetricsTest {
 
     @Test
     void rangesAndHashes_areRecordedOnce(@TempDir Path dir) throws Exception {
-        try (var server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api)) {
+        try (var server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api)) {
             var calls = new TestCalls(server);
             calls.get("k");
             var range = RangeRequest.newBuilder().setKey(bytes("k"));

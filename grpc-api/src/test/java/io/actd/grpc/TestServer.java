@@ -77,7 +77,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     public static TestServer start(Path dir) throws Exception {
-        return start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api);
+        return start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api);
     }
 
     /**
@@ -107,7 +107,7 @@ public final class TestServer implements AutoCloseable {
 
     /** With these memory limits. */
     public static TestServer start(Path dir, MemoryBudgets memory) throws Exception {
-        var config = ApiConfig.defaults("3.6.0");
+        var config = TestApiConfig.defaults("3.6.0");
         return start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, null, "", memory);
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.state.Command;
 import io.actd.protocol.api.InternalAuthenticateRequest;
@@ -30,7 +29,7 @@ class TokenOfOtherMemberTest {
     @Test
     void tokenNotYetApplied_watchWaitsForIt(@TempDir Path dir) throws Exception {
         var faulty = new AtomicReference<@Nullable FaultInjectingMember>();
-        try (var server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
+        try (var server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
             var behind = new FaultInjectingMember(api);
             faulty.set(behind);
             return behind;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
-import io.actd.grpc.auth.AuthConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmResponse;
@@ -26,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -36,23 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls during leader loss, quota exhaustion and shutdown, and the metrics they produce. */
 class UnavailableMemberTest {
     private static ApiConfig config(Duration electionTimeout) {
-        var defaults = ApiConfig.defaults("3.6.0");
-        return new ApiConfig(
-                "3.6.0",
-                defaults.maxRequestBytes(),
-                defaults.maxTxnOps(),
-                defaults.quotaBytes(),
-                0,
-                0,
-                electionTimeout,
-                defaults.pingInterval(),
-                defaults.pingTimeout(),
-                Set.of("*"),
-                Set.of(),
-                false,
-                true,
-                AuthConfig.DEFAULTS,
-                null);
+        var settings = new TestApiConfig();
+        settings.electionTimeout = electionTimeout;
+        return settings.build("3.6.0");
     }
 
     /** Counts handled calls by {@code method code}. */

@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.member.MemberApi;
-import io.actd.grpc.config.ApiConfig;
-import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.AuthEnableRequest;
@@ -67,7 +66,8 @@ class WaitingCallersTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = TestServer.start(dir, ApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, this::countingWatches);
+        server = TestServer.start(
+                dir, TestApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, this::countingWatches);
     }
 
     private MemberApi countingWatches(MemberApi member) {
@@ -332,7 +332,7 @@ class WaitingCallersTest {
         openCalls.release(openCalls.limitBytes());
         var second = keepAlive(1);
         second.next();
-        assertEquals(OpenCallBudget.STREAM_BYTES, openCalls.usedBytes());
+        assertEquals(CallBudget.STREAM_BYTES, openCalls.usedBytes());
         second.cancel();
         TestServer.await("memory is free", () -> openCalls.usedBytes() == 0);
     }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.Limit;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -57,7 +56,7 @@ class WatchLimitsTest {
                 if (limit == Limit.WATCHES) LIMITED.incrementAndGet();
             }
         };
-        server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
+        server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
         watchers = server.member().memory().of(MemoryBudgets.Budget.WATCHERS);
     }
 

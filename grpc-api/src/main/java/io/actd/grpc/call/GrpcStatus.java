@@ -10,6 +10,7 @@ import java.util.List;
  * @param message not yet percent-encoded
  */
 public record GrpcStatus(int code, String message) {
+    // The status codes that the API layer produces itself, as gRPC numbers them.
     public static final int CANCELLED = 1;
     public static final int UNKNOWN = 2;
     public static final int INVALID_ARGUMENT = 3;

@@ -8,7 +8,7 @@ import io.actd.grpc.call.Requires;
 import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.StreamCall;
 import io.actd.grpc.call.UnaryCall;
-import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.stream.WatchService;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.EtcdError;
@@ -135,13 +135,13 @@ public final class ElectionService implements Election {
     }
 
     /** One Observe stream. */
-    private record Observer(ByteString name, Caller caller, OpenCallBudget.Reservation memory) {
+    private record Observer(ByteString name, Caller caller, CallBudget.Reservation memory) {
         /**
          * Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's
          * key-value.
          */
         void reserve(long leaderBytes) {
-            if (!memory.growTo(2 * OpenCallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes))
+            if (!memory.growTo(2 * CallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes))
                 throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.UnaryCall;
-import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * caller cancels or fails, its key is deleted (spec LK-8). A key that was the oldest from the start is kept: the client
  * may have retried its call, and hold the lock through that key.
  *
- * <p>A caller that has to wait counts against the {@link OpenCallBudget}.
+ * <p>A caller that has to wait counts against the {@link CallBudget}.
  */
 final class LockWaiter {
     /**
@@ -60,7 +60,7 @@ final class LockWaiter {
     private final ByteString name;
     private final long valueBytes;
     private final UnaryCall call;
-    private final OpenCallBudget.Reservation memory;
+    private final CallBudget.Reservation memory;
     private volatile String user = "";
     // Guarded by this.
     private @Nullable DeletionWatch predecessorWatch;

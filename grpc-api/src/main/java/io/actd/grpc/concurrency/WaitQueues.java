@@ -11,7 +11,7 @@ import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.call.RpcException;
-import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.service.Proposer;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.state.AuthInfo;
@@ -53,7 +53,7 @@ public final class WaitQueues {
     private final WatchApi watches;
     private final Proposer proposer;
     private final AccessControl access;
-    private final OpenCallBudget budget;
+    private final CallBudget budget;
 
     /**
      * @param budget limits the memory of waiters and observers
@@ -64,7 +64,7 @@ public final class WaitQueues {
             WatchApi watches,
             Proposer proposer,
             AccessControl access,
-            OpenCallBudget budget) {
+            CallBudget budget) {
         this.member = member;
         this.proposals = proposals;
         this.watches = watches;
@@ -81,7 +81,7 @@ public final class WaitQueues {
         return watches;
     }
 
-    OpenCallBudget budget() {
+    CallBudget budget() {
         return budget;
     }
 

@@ -4,99 +4,105 @@ import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.auth.AuthConfig;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the API layer.
+ * Settings of the API layer. There are no defaults here, and no two components have the same type.
  *
- * @param serverVersion e.g. {@code 3.6.0} (spec MT-9)
- * @param maxRequestBytes largest encoded raft request (spec requests.md)
- * @param maxTxnOps limit of spec TX-2
- * @param quotaBytes effective space quota as Status shows it, 0 or less: none
- * @param maxConcurrentStreams per connection; {@link #MAX_STREAMS} at most, whatever is asked for
- * @param maxConnectionsPerAddress 0: any number
- * @param electionTimeout period of the check behind {@code hasleader} (spec W-29)
- * @param pingInterval HTTP/2 pings while calls are open, zero: none
- * @param pingTimeout connection is dropped if a ping is not answered within this time
- * @param corsOrigins origins allowed to read answers, {@code *} for all (spec OP-77)
- * @param hostWhitelist host names plain HTTP answers to; empty or {@code *}: all (spec OP-78)
- * @param learnerReads a learner serves linearizable ranges too, which etcd's do not (spec M-14)
- * @param gateway serve the API as JSON, too (spec wire.md §8)
- * @param auth how clients authenticate
- * @param audit which calls the audit log records; null: none
+ * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
+ * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
+ * @param features the optional features that are enabled
+ * @param audit which calls the audit log records; null if it is disabled
  */
 public record ApiConfig(
         String serverVersion,
-        int maxRequestBytes,
-        int maxTxnOps,
-        long quotaBytes,
-        int maxConcurrentStreams,
-        int maxConnectionsPerAddress,
         Duration electionTimeout,
-        Duration pingInterval,
-        Duration pingTimeout,
-        Set<String> corsOrigins,
-        Set<String> hostWhitelist,
-        boolean learnerReads,
-        boolean gateway,
+        RequestLimits requests,
+        ConnectionLimits connections,
+        HttpAccess httpAccess,
+        Set<ApiFeature> features,
         AuthConfig auth,
         @Nullable AuditConfig audit) {
-    /** Most calls open at once on one connection. */
+    /** The maximum number of concurrent calls on one connection. */
     public static final int MAX_STREAMS = 16_384;
 
-    /** Bytes that a gRPC message may have beyond {@code maxRequestBytes} (spec requests.md). */
-    private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
-
+    /** Makes an immutable copy of the features. */
     public ApiConfig {
-        if (maxRequestBytes <= 0) throw new IllegalArgumentException("maxRequestBytes " + maxRequestBytes);
-        if (maxTxnOps <= 0) throw new IllegalArgumentException("maxTxnOps " + maxTxnOps);
-        maxConcurrentStreams = maxConcurrentStreams <= 0 ? MAX_STREAMS : Math.min(maxConcurrentStreams, MAX_STREAMS);
-        corsOrigins = Set.copyOf(corsOrigins);
-        hostWhitelist = Set.copyOf(hostWhitelist);
+        features = Set.copyOf(features);
     }
 
-    /** The defaults of spec requests.md. */
-    public static ApiConfig defaults(String serverVersion) {
-        return new ApiConfig(
-                serverVersion,
-                1_572_864,
-                128,
-                2L << 30,
-                MAX_STREAMS,
-                0,
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(30),
-                Duration.ofSeconds(15),
-                Set.of("*"),
-                Set.of("*"),
-                false,
-                true,
-                AuthConfig.DEFAULTS,
-                null);
+    /** A feature that the operator can enable or disable. */
+    public enum ApiFeature {
+        /** The API is also served as JSON (spec wire.md §8). */
+        JSON_GATEWAY,
+        /** A learner also serves linearizable ranges, unlike in etcd (spec M-14). */
+        LEARNER_READS;
+
+        /** Returns the enabled features. With a switch as the predicate, the compiler checks that each one is decided. */
+        public static Set<ApiFeature> select(Predicate<ApiFeature> isEnabled) {
+            return Stream.of(values()).filter(isEnabled).collect(Collectors.toSet());
+        }
     }
 
-    /** The same with other logins and another audit log. */
-    public ApiConfig with(AuthConfig logins, @Nullable AuditConfig otherAudit) {
-        return new ApiConfig(
-                serverVersion,
-                maxRequestBytes,
-                maxTxnOps,
-                quotaBytes,
-                maxConcurrentStreams,
-                maxConnectionsPerAddress,
-                electionTimeout,
-                pingInterval,
-                pingTimeout,
-                corsOrigins,
-                hostWhitelist,
-                learnerReads,
-                gateway,
-                logins,
-                otherAudit);
+    /**
+     * Limits on what clients write (spec requests.md).
+     *
+     * @param maxRequestBytes the largest encoded Raft request
+     * @param maxTxnOps the limit of spec TX-2
+     * @param quotaBytes the effective space quota, as Status reports it; 0 or less for none
+     */
+    public record RequestLimits(int maxRequestBytes, int maxTxnOps, long quotaBytes) {
+        /** How much a gRPC message may exceed {@code maxRequestBytes}. */
+        private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
+
+        /** Throws {@link IllegalArgumentException} unless both maximums are positive. */
+        public RequestLimits {
+            if (maxRequestBytes <= 0) throw new IllegalArgumentException("maxRequestBytes " + maxRequestBytes);
+            if (maxTxnOps <= 0) throw new IllegalArgumentException("maxTxnOps " + maxTxnOps);
+        }
+
+        /** Returns the size of the largest message that is accepted from a client. */
+        public int maxReceiveBytes() {
+            return maxRequestBytes + GRPC_OVERHEAD_BYTES;
+        }
     }
 
-    /** Largest message taken from a client. */
-    public int maxReceiveBytes() {
-        return maxRequestBytes + GRPC_OVERHEAD_BYTES;
+    /**
+     * Limits on client connections.
+     *
+     * @param maxConcurrentStreams per connection
+     * @param maxPerAddress connections from one address; 0 for no limit
+     */
+    public record ConnectionLimits(int maxConcurrentStreams, int maxPerAddress, KeepAlive keepAlive) {
+        /** A stream limit that is not positive, or above {@link ApiConfig#MAX_STREAMS}, becomes that maximum. */
+        public ConnectionLimits {
+            maxConcurrentStreams =
+                    maxConcurrentStreams <= 0 ? MAX_STREAMS : Math.min(maxConcurrentStreams, MAX_STREAMS);
+        }
+    }
+
+    /**
+     * The HTTP/2 pings that the server sends while calls are open.
+     *
+     * @param interval zero for no pings
+     * @param timeout the connection is closed if a ping is not acknowledged within this time; zero to use the interval
+     */
+    public record KeepAlive(Duration interval, Duration timeout) {}
+
+    /**
+     * Access to the HTTP endpoints.
+     *
+     * @param corsOrigins the origins that may read responses; {@code *} for all (spec OP-77)
+     * @param hostWhitelist the host names that are served without TLS; empty or {@code *} for all (spec OP-78)
+     */
+    public record HttpAccess(Set<String> corsOrigins, Set<String> hostWhitelist) {
+        /** Makes immutable copies of the sets. */
+        public HttpAccess {
+            corsOrigins = Set.copyOf(corsOrigins);
+            hostWhitelist = Set.copyOf(hostWhitelist);
+        }
     }
 }

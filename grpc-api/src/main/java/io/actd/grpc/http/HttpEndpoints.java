@@ -53,10 +53,17 @@ public final class HttpEndpoints {
         this.member = member;
         this.config = config;
         this.materializer = materializer;
-        this.access = new AccessRules(config.corsOrigins(), config.hostWhitelist());
+        this.access = new AccessRules(
+                config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
         this.health = new HealthEndpoint(member, metrics, serving);
         this.probes = new ProbeEndpoints(member, metrics, serving);
         this.metricsEndpoint = new MetricsEndpoint(metrics);
+    }
+
+    /** Returns the endpoints of a port that serves only health, version and metrics. */
+    public static HttpEndpoints withoutGateway(
+            ReadApi member, ApiConfig config, ApiMetrics metrics, Materializer materializer, BooleanSupplier serving) {
+        return new HttpEndpoints(member, config, metrics, materializer, null, serving);
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * {@code /livez} and {@code /readyz}, with all checks or a single one. All checks run, even if one fails (spec OP-73). Without a leader
  * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed, every
- * page of {@code /readyz} fails, whichever checks it includes.
+ * path under {@code /readyz} fails, whichever checks it includes.
  */
 final class ProbeEndpoints {
     private static final Logger log = LoggerFactory.getLogger(ProbeEndpoints.class);

@@ -1,5 +1,5 @@
 /**
- * Limits on the connections of clients and on what they send. {@link io.actd.grpc.limit.ClientLimits} counts clients that meet
+ * Limits on the connections of clients and on what they send. {@link io.actd.grpc.limit.ClientLimits} counts clients that exceed
  * them.
  */
 @NullMarked

@@ -10,6 +10,7 @@ import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.StreamCall;
 import io.actd.grpc.call.UnaryCall;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.stream.RangeStreams;
 import io.actd.persistence.state.RequestChecks;
@@ -58,10 +59,10 @@ public final class KvService implements KV {
         this.member = member;
         this.proposer = proposer;
         this.access = access;
-        this.maxTxnOps = config.maxTxnOps();
-        this.learnerReads = config.learnerReads();
+        this.maxTxnOps = config.requests().maxTxnOps();
+        this.learnerReads = config.features().contains(ApiFeature.LEARNER_READS);
         this.encoding = encoding;
-        this.rangeStreams = new RangeStreams(member, access, config.maxRequestBytes());
+        this.rangeStreams = new RangeStreams(member, access, config.requests().maxRequestBytes());
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Requires;
 import io.actd.grpc.call.StreamCall;
 import io.actd.grpc.call.UnaryCall;
-import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.stream.KeepAliveStreams;
 import io.actd.persistence.state.AuthChecks;
 import io.actd.protocol.api.Lease;
@@ -35,7 +35,7 @@ public final class LeaseService implements Lease {
     /**
      * @param budget limits the memory of LeaseKeepAlive streams
      */
-    public LeaseService(LeaseApi leases, Proposer proposer, AccessControl access, OpenCallBudget budget) {
+    public LeaseService(LeaseApi leases, Proposer proposer, AccessControl access, CallBudget budget) {
         this.leases = leases;
         this.proposer = proposer;
         this.access = access;

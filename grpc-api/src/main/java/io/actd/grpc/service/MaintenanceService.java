@@ -96,7 +96,7 @@ public final class MaintenanceService implements Maintenance {
                 .setVersion(config.serverVersion())
                 .setDbSize(state.maintenance().dbSizeBytes())
                 .setDbSizeInUse(state.maintenance().dbSizeInUseBytes())
-                .setDbSizeQuota(Math.max(0, config.quotaBytes()))
+                .setDbSizeQuota(Math.max(0, config.requests().quotaBytes()))
                 .setLeader(raft.leader())
                 .setRaftIndex(raft.commitIndex())
                 .setRaftTerm(raft.term())

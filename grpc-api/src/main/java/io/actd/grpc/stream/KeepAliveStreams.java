@@ -4,7 +4,7 @@ import io.actd.actors.api.LeaseApi;
 import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.RpcException;
-import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -20,12 +20,12 @@ import org.apache.pekko.stream.javadsl.Source;
 public final class KeepAliveStreams {
     private final LeaseApi leases;
     private final AccessControl access;
-    private final OpenCallBudget budget;
+    private final CallBudget budget;
 
     /**
      * @param budget limits the memory of open streams
      */
-    public KeepAliveStreams(LeaseApi leases, AccessControl access, OpenCallBudget budget) {
+    public KeepAliveStreams(LeaseApi leases, AccessControl access, CallBudget budget) {
         this.leases = leases;
         this.access = access;
         this.budget = budget;
@@ -48,7 +48,7 @@ public final class KeepAliveStreams {
                         () -> new KeepAliveStream(budget.openKeepAlive(caller), CompletableFuture.completedStage(null)),
                         (stream, request) -> {
                             // Not when the stream starts: Pekko logs a failure there as an error, which is slow.
-                            if (!stream.memory().growTo(OpenCallBudget.STREAM_BYTES))
+                            if (!stream.memory().growTo(CallBudget.STREAM_BYTES))
                                 throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
                             var response =
                                     afterTokenApplied(caller, request.getID()).thenCompose(id -> renew(id, caller));
@@ -63,7 +63,7 @@ public final class KeepAliveStreams {
                 .mapAsync(1, response -> response);
     }
 
-    private record KeepAliveStream(OpenCallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
+    private record KeepAliveStream(CallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
 
     private CompletionStage<LeaseKeepAliveResponse> renew(long leaseId, Caller caller) {
         var error = access.authorize(caller, checks -> checks.checkLeaseWrite(leaseId));

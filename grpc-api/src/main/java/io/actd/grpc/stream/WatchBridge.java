@@ -9,8 +9,7 @@ import io.actd.actors.watch.WatchStream;
 import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.RpcException;
-import io.actd.grpc.limit.ClientLimits;
-import io.actd.grpc.metrics.Limit;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCancelRequest;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Connects one Watch RPC to its stream actor. Requests go in, with a bounded number unacknowledged. Responses come out
  * one batch at a time, so the actor learns how fast the client reads (spec W-32).
  *
- * <p>The stream and each watch are charged to the {@link WatchBudget} of the connection, a watch from the arrival of
+ * <p>The stream and each watch are charged to the {@link CallBudget} of the connection, a watch from the arrival of
  * its request until it is cancelled.
  *
  * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
@@ -54,7 +53,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
     private static final long WATCH_BYTES = 640;
 
     /** What all streams of a member use. */
-    record Dependencies(WatchApi watches, AccessControl access, WatchBudget budget, ClientLimits limits) {}
+    record Dependencies(WatchApi watches, AccessControl access, CallBudget budget) {}
 
     private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
     private final Outlet<WatchResponse> out = Outlet.create("WatchBridge.out");
@@ -115,7 +114,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         private final AsyncCallback<Queue<WatchResponse>> onBatch = createAsyncCallback(this::startBatch);
         private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
-        private final WatchBudget.Account account = dependencies.budget().open(caller.connection());
+        private final CallBudget.Reservation memory = dependencies.budget().open(caller);
 
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
@@ -148,7 +147,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
 
         @Override
         public void preStart() {
-            if (!take(STREAM_BYTES)) {
+            if (!memory.tryAcquire(STREAM_BYTES)) {
                 failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
                 return;
             }
@@ -161,7 +160,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
 
         @Override
         public void postStop() {
-            account.close();
+            memory.close();
             opened.thenAccept(ref -> ref.tell(WatchStream.Closed.INSTANCE));
         }
 
@@ -179,7 +178,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
 
         @Override
         public void onReleased(int keyBytes) {
-            account.free(watchBytes(keyBytes));
+            memory.release(watchBytes(keyBytes));
         }
 
         @Override
@@ -203,16 +202,10 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
             requestMore();
         }
 
-        private boolean take(long bytes) {
-            if (account.tryTake(bytes)) return true;
-            dependencies.limits().onExceeded(Limit.WATCHES, caller.address());
-            return false;
-        }
-
         private void receive(WatchRequest received) {
             var create = received.getCreateRequest();
             boolean overLimit = received.hasCreateRequest()
-                    && !take(watchBytes(
+                    && !memory.tryAcquire(watchBytes(
                             create.getKey().size() + create.getRangeEnd().size()));
             var request = new WatchStream.Request(
                     overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, this::acknowledge);

@@ -8,8 +8,7 @@ import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.Requires;
 import io.actd.grpc.call.StreamCall;
-import io.actd.grpc.limit.ClientLimits;
-import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.grpc.limit.CallBudget;
 import io.actd.protocol.api.Watch;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -23,10 +22,8 @@ public final class WatchService implements Watch {
     private final WatchEncoder encoder;
 
     /** @param reads runs the reads of large responses */
-    public WatchService(
-            WatchApi watches, AccessControl access, MemoryBudgets memory, ClientLimits limits, Executor reads) {
-        var budget = new WatchBudget(memory.of(MemoryBudgets.Budget.WATCHERS));
-        this.dependencies = new WatchBridge.Dependencies(watches, access, budget, limits);
+    public WatchService(WatchApi watches, AccessControl access, CallBudget budget, Executor reads) {
+        this.dependencies = new WatchBridge.Dependencies(watches, access, budget);
         this.encoder = new WatchEncoder(reads);
     }
 

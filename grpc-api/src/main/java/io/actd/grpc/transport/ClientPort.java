@@ -85,7 +85,7 @@ public final class ClientPort {
             throws IOException {
         this.endpoint = endpoint;
         this.handler = handler;
-        this.settings = PortSettings.of(system.settings().config(), config);
+        this.settings = new PortSettings(system.settings().config(), config.connections());
         this.memory = memory;
         this.limits = limits;
         this.materializer = SystemMaterializer.get(system).materializer();
@@ -103,7 +103,7 @@ public final class ClientPort {
     private Channel bind() throws IOException {
         var bootstrap = new ServerBootstrap()
                 .group(loops)
-                .option(ChannelOption.SO_BACKLOG, settings.backlog())
+                .option(ChannelOption.SO_BACKLOG, settings.backlog)
                 .handler(new ConnectionLimit())
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -146,7 +146,7 @@ public final class ClientPort {
         var connection = new ClientConnection(this, channel);
         channel.pipeline()
                 .addLast(
-                        new IdleStateHandler(0, 0, settings.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
+                        new IdleStateHandler(0, 0, settings.idleTimeout.toMillis(), TimeUnit.MILLISECONDS),
                         connection,
                         new ProtocolDetector(connection));
     }
@@ -166,7 +166,7 @@ public final class ClientPort {
 
         private void add(ChannelHandlerContext context, int change) {
             open += change;
-            context.channel().config().setAutoRead(open < settings.maxConnections());
+            context.channel().config().setAutoRead(open < settings.maxConnections);
         }
     }
 

@@ -281,7 +281,7 @@ abstract class Exchange {
                     release.run();
                     count(written, bytes);
                 },
-                connection.port.settings.requestTimeout().dividedBy(2));
+                connection.port.settings.requestTimeout.dividedBy(2));
         return written.addListener(done -> timer.cancel(false));
     }
 

@@ -115,7 +115,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                 decoder,
                 encoder,
                 new Http2Settings()
-                        .maxConcurrentStreams(client.port.settings.maxStreams())
+                        .maxConcurrentStreams(client.port.settings.maxStreams)
                         .initialWindowSize(STREAM_WINDOW_BYTES));
         this.client = client;
         this.settings = client.port.settings;
@@ -166,7 +166,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         windows.incrementWindowSize(
                 connection().connectionStream(), CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         client.flushSoon();
-        if (settings.pingInterval().isPositive()) checkAliveAfter(context, settings.pingInterval(), false);
+        if (settings.pingInterval.isPositive()) checkAliveAfter(context, settings.pingInterval, false);
     }
 
     @Override
@@ -217,7 +217,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         super.onStreamError(context, outbound, cause, error);
         if (!outbound) client.onDecoded();
         // Resets that the client provokes count like those that it sends (CVE-2025-8671). DATA that was in flight is
-        // innocent.
+        // exempt.
         if (!outbound && error.error() != Http2Error.STREAM_CLOSED && isFlood()) onError(context, false, flood());
     }
 
@@ -227,13 +227,13 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     private void checkAlive(ChannelHandlerContext context, boolean pinged) {
         if (receivedSincePing || connection().numActiveStreams() == 0) {
-            checkAliveAfter(context, settings.pingInterval(), false);
+            checkAliveAfter(context, settings.pingInterval, false);
         } else if (pinged) {
             client.abort(Limit.IDLE);
         } else {
             encoder().writePing(context, false, 0, context.newPromise());
             client.flushSoon();
-            checkAliveAfter(context, settings.pingTimeout(), true);
+            checkAliveAfter(context, settings.pingTimeout, true);
         }
         receivedSincePing = false;
     }
@@ -246,7 +246,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             idleFramesSinceNanos = now;
             idleFrames = 0;
         }
-        return ++idleFrames > settings.idleFramesPerSecond();
+        return ++idleFrames > settings.idleFramesPerSecond;
     }
 
     private Http2Exception flood() {
@@ -354,7 +354,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         /** False if the stream was reset. */
         boolean open(Http2Headers headers) {
-            if (Math.max(connection().numActiveStreams() - 1, unhandled - MAX_CANCELLED) >= settings.maxStreams()) {
+            if (Math.max(connection().numActiveStreams() - 1, unhandled - MAX_CANCELLED) >= settings.maxStreams) {
                 client.reportExceeded(Limit.CALLS);
                 reset(REFUSED_STREAM);
             } else if (headers instanceof InvalidHeaders invalid && invalid.tooLarge) {

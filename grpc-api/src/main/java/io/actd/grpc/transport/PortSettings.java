@@ -4,44 +4,40 @@ import com.typesafe.config.Config;
 import io.actd.grpc.config.ApiConfig;
 import java.time.Duration;
 
-/**
- * The limits of a client port. {@code reference.conf} and {@link ApiConfig} describe them.
- *
- * @param idleTimeout zero for none
- * @param pingInterval zero for no pings
- */
-record PortSettings(
-        int maxConnections,
-        int backlog,
-        int maxStreams,
-        int idleFramesPerSecond,
-        Duration idleTimeout,
-        Duration requestTimeout,
-        Duration pingInterval,
-        Duration pingTimeout) {
-    /** The setting is raised for a large heap, to one connection for each so many bytes. */
+/** The effective limits of a client port. {@code reference.conf} and {@link ApiConfig} describe them. */
+final class PortSettings {
+    /** For a large heap, the connection limit is raised to one connection per this many bytes. */
     private static final long MAX_HEAP_BYTES_PER_CONNECTION = 512 << 10;
 
-    /** The setting is lowered for a small heap, because the buffers of an ordinary connection are not counted. */
+    /** For a small heap, the connection limit is lowered, because the buffers of an ordinary connection are not counted. */
     private static final long MIN_HEAP_BYTES_PER_CONNECTION = 40 << 10;
 
-    static PortSettings of(Config root, ApiConfig api) {
+    final int maxConnections;
+    final int backlog;
+    final int maxStreams;
+    final int idleFramesPerSecond;
+    final Duration idleTimeout; // zero for none
+    final Duration requestTimeout;
+    final Duration pingInterval; // zero for no pings
+    final Duration pingTimeout;
+
+    PortSettings(Config root, ApiConfig.ConnectionLimits limits) {
         var config = root.getConfig("actd.api");
-        // Pings are the only traffic of a quiet watch, so the idle timeout must leave room for them.
-        var idle = config.getDuration("server.idle-timeout");
-        var twoPings = api.pingInterval().multipliedBy(2);
         long heapBytes = Runtime.getRuntime().maxMemory();
-        return new PortSettings(
-                (int) Math.clamp(
-                        config.getLong("server.max-connections"),
-                        heapBytes / MAX_HEAP_BYTES_PER_CONNECTION,
-                        heapBytes / MIN_HEAP_BYTES_PER_CONNECTION),
-                config.getInt("server.backlog"),
-                api.maxConcurrentStreams(),
-                config.getInt("idle-frames-per-second"),
-                twoPings.isZero() || twoPings.compareTo(idle) > 0 ? twoPings : idle,
-                config.getDuration("request-patience"),
-                api.pingInterval(),
-                api.pingTimeout().isZero() ? api.pingInterval() : api.pingTimeout());
+        maxConnections = (int) Math.clamp(
+                config.getLong("server.max-connections"),
+                heapBytes / MAX_HEAP_BYTES_PER_CONNECTION,
+                heapBytes / MIN_HEAP_BYTES_PER_CONNECTION);
+        backlog = config.getInt("server.backlog");
+        maxStreams = limits.maxConcurrentStreams();
+        idleFramesPerSecond = config.getInt("idle-frames-per-second");
+        requestTimeout = config.getDuration("request-patience");
+        var keepAlive = limits.keepAlive();
+        pingInterval = keepAlive.interval();
+        pingTimeout = keepAlive.timeout().isZero() ? pingInterval : keepAlive.timeout();
+        // Pings are the only traffic of a quiet watch, so the idle timeout must be longer than their interval.
+        var idle = config.getDuration("server.idle-timeout");
+        var twoPings = pingInterval.multipliedBy(2);
+        idleTimeout = twoPings.isZero() || twoPings.compareTo(idle) > 0 ? twoPings : idle;
     }
 }

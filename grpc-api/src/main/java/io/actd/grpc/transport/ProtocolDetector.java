@@ -45,8 +45,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void startTls(ChannelHandlerContext context, SslContext server) {
         var handler = server.newHandler(context.alloc(), this::runHandshakeTask);
-        handler.setHandshakeTimeoutMillis(
-                connection.port.settings.requestTimeout().toMillis());
+        handler.setHandshakeTimeoutMillis(connection.port.settings.requestTimeout.toMillis());
         context.pipeline()
                 .addLast(handler, new ProtocolDetector(connection, handler))
                 .remove(this);

@@ -1,10 +1,13 @@
 package io.actd.grpc.recorded;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.auth.AuthConfig;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.auth.TokenProvider;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiConfig.HttpAccess;
+import io.actd.grpc.config.ApiConfig.RequestLimits;
 import io.actd.testkit.TestCa;
 import java.security.KeyPair;
 import java.time.Duration;
@@ -36,23 +39,18 @@ final class Flags {
     }
 
     ApiConfig config() {
-        var defaults = ApiConfig.defaults("3.7.1");
-        return new ApiConfig(
-                defaults.serverVersion(),
+        var settings = new TestApiConfig();
+        var defaults = settings.requests;
+        settings.requests = new RequestLimits(
                 Integer.parseInt(values.getOrDefault("max-request-bytes", "" + defaults.maxRequestBytes())),
                 Integer.parseInt(values.getOrDefault("max-txn-ops", "" + defaults.maxTxnOps())),
-                defaults.quotaBytes(),
-                defaults.maxConcurrentStreams(),
-                0,
-                defaults.electionTimeout(),
-                defaults.pingInterval(),
-                defaults.pingTimeout(),
+                defaults.quotaBytes());
+        settings.httpAccess = new HttpAccess(
                 Set.of(values.getOrDefault("cors", "*").split(",")),
-                Set.of(values.getOrDefault("host-whitelist", "*").split(",")),
-                false,
-                !values.getOrDefault("enable-grpc-gateway", "true").equals("false"),
-                login(),
-                null);
+                Set.of(values.getOrDefault("host-whitelist", "*").split(",")));
+        if ("false".equals(values.get("enable-grpc-gateway"))) settings.features = Set.of();
+        settings.auth = login();
+        return settings.build("3.7.1");
     }
 
     boolean has(String flag) {

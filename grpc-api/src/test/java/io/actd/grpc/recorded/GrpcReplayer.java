@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
-import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.Rpc;
 import io.actd.protocol.election.Elections;
@@ -59,7 +59,9 @@ final class GrpcReplayer implements AutoCloseable {
     }
 
     private TestServer start() throws Exception {
-        var config = ApiConfig.defaults("3.7.1").with(flags.login(), null);
+        var settings = new TestApiConfig();
+        settings.auth = flags.login();
+        var config = settings.build("3.7.1");
         var context = flags.has("cert-file") ? certificates.server(flags.has("client-cert-auth")) : null;
         return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, context, "");
     }

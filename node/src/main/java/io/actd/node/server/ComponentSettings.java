@@ -83,20 +83,25 @@ final class ComponentSettings {
 
     static ApiConfig api(NodeConfig config, Security security) {
         var limits = config.api().limits();
+        var http = config.api().http();
+        var keepAlive = config.api().keepAlive();
+        var features = ApiConfig.ApiFeature.select(feature -> switch (feature) {
+            case JSON_GATEWAY -> http.gateway();
+            case LEARNER_READS -> config.api().learnerReads();
+        });
         return new ApiConfig(
                 Version.ETCD,
-                limits.maxRequestBytes(),
-                limits.maxTxnOps(),
-                config.storage().quota().backendBytes(),
-                limits.maxConcurrentStreams(),
-                limits.maxConnectionsPerAddress(),
                 config.raft().electionTimeout(),
-                config.api().keepAlive().interval(),
-                config.api().keepAlive().timeout(),
-                config.api().http().corsOrigins(),
-                config.api().http().hostWhitelist(),
-                config.api().learnerReads(),
-                config.api().http().gateway(),
+                new ApiConfig.RequestLimits(
+                        limits.maxRequestBytes(),
+                        limits.maxTxnOps(),
+                        config.storage().quota().backendBytes()),
+                new ApiConfig.ConnectionLimits(
+                        limits.maxConcurrentStreams(),
+                        limits.maxConnectionsPerAddress(),
+                        new ApiConfig.KeepAlive(keepAlive.interval(), keepAlive.timeout())),
+                new ApiConfig.HttpAccess(http.corsOrigins(), http.hostWhitelist()),
+                features,
                 security.auth(),
                 audit(config, security));
     }

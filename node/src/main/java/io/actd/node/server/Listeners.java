@@ -72,7 +72,7 @@ final class Listeners {
     void openMetrics(Supplier<String> waitReason) throws StartupException {
         var handler = new MetricsHandler(system, () -> endpoints, waitReason);
         var api = ComponentSettings.api(config, security);
-        var limits = new ClientLimits(api.maxConnectionsPerAddress(), metrics.api());
+        var limits = new ClientLimits(api.connections().maxPerAddress(), metrics.api());
         // Separate budgets, so that an overloaded member still responds to probes.
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(config.urls().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
@@ -85,8 +85,8 @@ final class Listeners {
 
     void bindMember(MemberApi member) {
         var api = ComponentSettings.api(config, security);
-        endpoints = new HttpEndpoints(
-                member, api, metrics.api(), SystemMaterializer.get(system).materializer(), null, this::isServing);
+        endpoints = HttpEndpoints.withoutGateway(
+                member, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
     }
 
     /** True from the moment the last client port is open until just before the first one closes. */

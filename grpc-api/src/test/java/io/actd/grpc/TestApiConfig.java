@@ -1,0 +1,33 @@
+package io.actd.grpc;
+
+import io.actd.grpc.audit.AuditConfig;
+import io.actd.grpc.auth.AuthConfig;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.config.ApiConfig.ApiFeature;
+import io.actd.grpc.config.ApiConfig.ConnectionLimits;
+import io.actd.grpc.config.ApiConfig.HttpAccess;
+import io.actd.grpc.config.ApiConfig.KeepAlive;
+import io.actd.grpc.config.ApiConfig.RequestLimits;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Builds an {@link ApiConfig} from the defaults of spec requests.md. A test assigns the fields that it needs. */
+public final class TestApiConfig {
+    public Duration electionTimeout = Duration.ofSeconds(1);
+    public RequestLimits requests = new RequestLimits(1_572_864, 128, 2L << 30);
+    public ConnectionLimits connections = new ConnectionLimits(
+            ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
+    public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
+    public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY);
+    public AuthConfig auth = AuthConfig.DEFAULTS;
+    public @Nullable AuditConfig audit;
+
+    public static ApiConfig defaults(String serverVersion) {
+        return new TestApiConfig().build(serverVersion);
+    }
+
+    public ApiConfig build(String serverVersion) {
+        return new ApiConfig(serverVersion, electionTimeout, requests, connections, httpAccess, features, auth, audit);
+    }
+}
