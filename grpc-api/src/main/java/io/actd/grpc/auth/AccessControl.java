@@ -47,7 +47,7 @@ public final class AccessControl {
     private @Nullable AuthInfo authenticate(String token, AuthState auth) {
         return switch (config.tokens()) {
             case TokenProvider.Simple simple -> {
-                var user = member.state().tokens().use(token, simple.life());
+                var user = member.state().tokens().use(token, simple.ttl());
                 yield user == null ? null : new AuthInfo(user, auth.revision());
             }
             case JwtTokenProvider jwt -> jwt.verify(token);

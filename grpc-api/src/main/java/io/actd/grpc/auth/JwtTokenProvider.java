@@ -27,7 +27,7 @@ public final class JwtTokenProvider implements TokenProvider {
 
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 
-    private record VerifiedToken(AuthInfo who, long expiresAtMillis) {}
+    private record VerifiedToken(AuthInfo info, long expiresAtMillis) {}
 
     private final SecureDigestAlgorithm<Key, ?> algorithm;
     private final @Nullable Key signingKey;
@@ -37,7 +37,7 @@ public final class JwtTokenProvider implements TokenProvider {
             .executor(Runnable::run)
             .maximumWeight(CACHE_BYTES)
             .weigher((String token, VerifiedToken verified) ->
-                    token.length() + 2 * verified.who.user().length() + ENTRY_OVERHEAD_BYTES)
+                    token.length() + 2 * verified.info.user().length() + ENTRY_OVERHEAD_BYTES)
             .build();
 
     /**
@@ -99,7 +99,7 @@ public final class JwtTokenProvider implements TokenProvider {
             if (verified == null) return null;
             cache.put(token, verified);
         }
-        return System.currentTimeMillis() < verified.expiresAtMillis ? verified.who : null;
+        return System.currentTimeMillis() < verified.expiresAtMillis ? verified.info : null;
     }
 
     private @Nullable VerifiedToken parse(String token) {

@@ -7,9 +7,9 @@ public sealed interface TokenProvider permits TokenProvider.Simple, JwtTokenProv
     /**
      * Random strings that every member keeps in memory.
      *
-     * @param life how long a token stays valid after its last use
+     * @param ttl how long a token stays valid after its last use
      */
-    record Simple(Duration life) implements TokenProvider {}
+    record Simple(Duration ttl) implements TokenProvider {}
 
     /** No tokens: users authenticate with client certificates. */
     enum None implements TokenProvider {

@@ -36,8 +36,8 @@ final class HealthReads {
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                error.complete(refusal.text());
+            public void reject(EtcdError failure) {
+                error.complete(failure.text());
             }
         });
         return error;

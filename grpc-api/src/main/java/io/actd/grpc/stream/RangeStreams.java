@@ -33,8 +33,8 @@ public final class RangeStreams {
 
     /** Returns the range in pages, which are read from the store as fast as the client consumes them. */
     public Source<RangeStreamResponse, NotUsed> open(RangeRequest request, Caller caller) {
-        var refusal = validate(request);
-        if (refusal != null) return Source.failed(new RpcException(refusal));
+        var invalid = validate(request);
+        if (invalid != null) return Source.failed(new RpcException(invalid));
         var memory = caller.memory(MemoryBudgets.Budget.CALLS, member.memory()).reserve();
         if (!memory.tryResize(request.getSerializedSize()))
             return Source.failed(new RpcException(EtcdError.TOO_MANY_REQUESTS));
