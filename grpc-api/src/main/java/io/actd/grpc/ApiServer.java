@@ -75,7 +75,7 @@ public final class ApiServer {
         var table = registerServices(system, member, access, config, metrics, serving, limits);
         var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
         this.pipeline = new CallPipeline(member, access::admit, metrics, system, config.electionTimeout(), audit);
-        var timeout = system.settings().config().getDuration("actd.api.request-patience");
+        var timeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
         this.grpcHandler = new GrpcHandler(
                 table, pipeline, config.requests().maxReceiveBytes(), materializer, member, limits, timeout);
         var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)

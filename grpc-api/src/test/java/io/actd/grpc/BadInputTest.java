@@ -62,8 +62,8 @@ class BadInputTest {
         return chunked("/etcdserverpb.KV/Put", body);
     }
 
-    private static HttpRequest.Builder chunked(String path, ByteString... pieces) {
-        var parts = List.of(pieces).stream().map(ByteString::toArray).toList();
+    private static HttpRequest.Builder chunked(String path, ByteString... chunks) {
+        var parts = List.of(chunks).stream().map(ByteString::toArray).toList();
         return HttpRequest.newBuilder(uri(path))
                 .POST(HttpRequest.BodyPublishers.ofByteArrays(parts))
                 .header("content-type", "application/grpc");

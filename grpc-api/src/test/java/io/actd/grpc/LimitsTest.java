@@ -222,7 +222,7 @@ class LimitsTest {
 
     @Test
     void incompleteUnaryRequest_timesOutAndFreesItsMemory() throws Exception {
-        try (var server = start(0, "actd.api.request-patience = 300 ms");
+        try (var server = start(0, "actd.api.request-receive-timeout = 300 ms");
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
             send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
@@ -239,7 +239,7 @@ class LimitsTest {
 
     @Test
     void incompleteStreamMessage_timesOut() throws Exception {
-        try (var server = start(0, "actd.api.request-patience = 300 ms");
+        try (var server = start(0, "actd.api.request-receive-timeout = 300 ms");
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
             send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
@@ -376,7 +376,7 @@ class LimitsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 30})
     void stalledLargeResponse_isChargedToItsConnection(int values) throws Exception {
-        try (var server = start(0, "actd.api.request-patience = 2 s")) {
+        try (var server = start(0, "actd.api.request-receive-timeout = 2 s")) {
             var calls = new TestCalls(server);
             for (int i = 0; i < values; i++) calls.put("k" + i, "v".repeat(100_000));
             var get = RangeRequest.newBuilder()

@@ -220,16 +220,16 @@ class StreamCallsTest {
             assertEquals(expected.getCount(), merged.getCount());
             assertEquals(expected.getHeader().getRevision(), merged.getHeader().getRevision());
         }
-        // spec RS-6: pieces, none larger than a request may be
-        var pieces = rangeStream(RangeRequest.newBuilder()
+        // spec RS-6: chunks, none larger than a request may be
+        var chunks = rangeStream(RangeRequest.newBuilder()
                 .setKey(bytes("r"))
                 .setRangeEnd(bytes("s"))
                 .build());
         int count = 0;
         for (boolean last = false; !last; count++) {
-            var piece = pieces.next().getRangeResponse();
-            last = piece.hasHeader();
-            assertTrue(piece.getSerializedSize() < 2 * 1_572_864, () -> "a piece of " + piece.getSerializedSize());
+            var chunk = chunks.next().getRangeResponse();
+            last = chunk.hasHeader();
+            assertTrue(chunk.getSerializedSize() < 2 * 1_572_864, () -> "a chunk of " + chunk.getSerializedSize());
         }
         assertTrue(count > 1);
         var none = RangeRequest.newBuilder().setKey(bytes("nothing-here")).build();

@@ -318,7 +318,8 @@ class ClusterIT {
         down.restart();
     }
 
-    // faults M4: a member is started on another member's data directory. It logs that, and recovers with the right
+    // track record M4: a member is started on another member's data directory. It logs that, and recovers with the
+    // right
     // directory.
     @Tag("soak")
     @Test

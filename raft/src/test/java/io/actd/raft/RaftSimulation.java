@@ -207,8 +207,8 @@ final class RaftSimulation implements TestNode.Environment {
         switch (random.nextInt(12)) {
             case 0 -> delayedLinks.add(new Link(any().id(), any().id()));
             case 1 -> {
-                TestNode deaf = leaderOrAny();
-                nodes.keySet().forEach(from -> delayedLinks.add(new Link(from, deaf.id())));
+                TestNode isolated = leaderOrAny();
+                nodes.keySet().forEach(from -> delayedLinks.add(new Link(from, isolated.id())));
             }
             case 2, 3, 4 -> releaseDelayed();
             case 5 -> slowDisks.add(any().id());

@@ -392,7 +392,7 @@ class ReplicationTest {
                 List.of(2L),
                 forwarded.stream()
                         .map(Message::to)
-                        .toList()); // only once, because each copy would be executed (faults C1)
+                        .toList()); // only once, because each copy would be executed (track record C1)
     }
 
     @Test

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages between {@link ClusterDirectoryClient} and {@link ClusterDirectory}, encoded by {@link JoinCodec}. */
+/** Messages between {@link ClusterInfoClient} and {@link ClusterInfoService}, encoded by {@link JoinCodec}. */
 public sealed interface JoinMessage {
     /**
      * Requests a description of the cluster.

@@ -4,7 +4,7 @@
  * state.
  *
  * <pre>
- *   ClusterDirectoryClient ── DescribeRequest ──▶ ClusterDirectory (one on each member)
+ *   ClusterInfoClient ── DescribeRequest ──▶ ClusterInfoService (one on each member)
  *                          ◀── DescribeResponse ─
  * </pre>
  *

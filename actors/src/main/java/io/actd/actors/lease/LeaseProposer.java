@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes the lessor's commands, and sends it each outcome as a message. A command enters the log only in the term in
- * which the lessor issued it, because a later leader may have renewed the lease (spec L-13, faults L1).
+ * which the lessor issued it, because a later leader may have renewed the lease (spec L-13, track record L1).
  */
 final class LeaseProposer {
     private final ProposalApi log;

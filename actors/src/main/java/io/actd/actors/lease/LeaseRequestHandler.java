@@ -106,7 +106,7 @@ final class LeaseRequestHandler {
 
     /**
      * Returns whether the local view of a lease may be stale, so that the request needs a linearizable read first
-     * (spec L-13, faults L3).
+     * (spec L-13, track record L3).
      *
      * <p>Another member may already have acknowledged a committed revocation that is not applied here. And if there are
      * other voters, one of them may have been elected and have revoked the lease without this member's knowledge. A

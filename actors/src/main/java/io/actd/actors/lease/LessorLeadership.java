@@ -111,7 +111,7 @@ final class LessorLeadership {
 
     /**
      * Confirms leadership again after a stall, before the lessor serves a request or revokes a lease: the peers may have
-     * elected a new leader while this process was paused (spec L-13, faults L1).
+     * elected a new leader while this process was paused (spec L-13, track record L1).
      */
     void detectStall() {
         long now = nowMillis();

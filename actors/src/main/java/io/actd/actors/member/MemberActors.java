@@ -103,7 +103,7 @@ final class MemberActors {
         this.forwarder = spawnRestarting(
                 LeaderForwarder.create(facade, lessor, peers, config, environment.clock()), "forwarder");
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
-        this.flusher = spawnCritical(storeFlusher(), "store-keeper", StoreFlusher.dispatcher());
+        this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
         this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
         this.walReader = spawnCritical(WalReader.create(files.wal()), "log-reader", WalReader.dispatcher());
         var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies(listener)), "raft-node", Props.empty());
@@ -148,9 +148,9 @@ final class MemberActors {
     }
 
     private Behavior<StoreFlusher.Command> storeFlusher() {
-        var pace = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
+        var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
         var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
-        return StoreFlusher.create(stores, pace, dependencies.environment().clock(), dependencies.metrics());
+        return StoreFlusher.create(stores, pacing, dependencies.environment().clock(), dependencies.metrics());
     }
 
     private Behavior<SnapshotReceiver.Command> snapshotReceiver() {

@@ -124,7 +124,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         respond(channel, response().setError(error));
     }
 
-    /** Null if the channel may be opened (faults M4). */
+    /** Null if the channel may be opened (track record M4). */
     private static @Nullable String check(OpenChannel request, Hello self) {
         var sender = request.getSender();
         if (sender.getHistoryId() != self.getHistoryId()) {

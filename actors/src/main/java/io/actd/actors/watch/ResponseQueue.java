@@ -72,7 +72,7 @@ final class ResponseQueue {
     }
 
     /** Sends a response ahead of the queue. The sink must not be busy. */
-    void send(StoredResponse response) {
+    void send(DeferredWatchResponse response) {
         busy = true;
         sink.sendStored(response);
     }

@@ -1,13 +1,13 @@
 package io.actd.actors.watch;
 
 import com.google.protobuf.CodedOutputStream;
-import io.actd.actors.watch.StoredResponse.Extent;
+import io.actd.actors.watch.DeferredWatchResponse.Extent;
 import io.actd.persistence.mvcc.RevisionReader;
 import io.actd.protocol.api.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the events that one watch gets of one revision into {@link StoredResponse}s: a single one, or several if the watch has
+ * Divides the events that one watch gets of one revision into {@link DeferredWatchResponse}s: a single one, or several if the watch has
  * {@code fragment} (spec W-15, W-18). It keeps sizes only. One thread at a time.
  */
 final class RevisionFragmenter implements AutoCloseable {
@@ -34,7 +34,7 @@ final class RevisionFragmenter implements AutoCloseable {
 
     /** Reads one page; blocking I/O. Returns the next response if the page completes one. */
     @Nullable
-    StoredResponse measure() {
+    DeferredWatchResponse measure() {
         var page = reader.read(nextSub, settings.page().bytes());
         for (var change : page.changes()) {
             if (!spec.wants(change.event())) continue;
@@ -49,14 +49,14 @@ final class RevisionFragmenter implements AutoCloseable {
                             >= settings.response().fragmentBytes()) {
                 nextSub = change.sub();
                 pending = null;
-                return new StoredResponse(reader, spec, fragment, before);
+                return new DeferredWatchResponse(reader, spec, fragment, before);
             } else {
                 pending = new Extent(before.firstSub(), change.sub(), before.events() + 1, before.fieldBytes() + bytes);
             }
         }
         nextSub = page.nextSub();
         if (!isDone() || pending == null) return null;
-        return new StoredResponse(
+        return new DeferredWatchResponse(
                 reader, spec, fragment.toBuilder().clearFragment().build(), pending);
     }
 

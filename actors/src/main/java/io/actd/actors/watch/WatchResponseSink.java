@@ -20,7 +20,7 @@ public interface WatchResponseSink {
      * Sends a response that is too large to keep in memory. The default reads it all at once, which suits only sinks
      * that watch single keys.
      */
-    default void sendStored(StoredResponse response) {
+    default void sendStored(DeferredWatchResponse response) {
         send(List.of(response.readAll()));
     }
 

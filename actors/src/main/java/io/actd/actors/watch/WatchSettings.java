@@ -39,7 +39,7 @@ public record WatchSettings(
      * The size thresholds of a single response.
      *
      * @param fragmentBytes a response of at least this size is fragmented if the client asked for that (spec W-18)
-     * @param inMemoryBytes a revision with more bytes of events than this is sent as a {@link StoredResponse}
+     * @param inMemoryBytes a revision with more bytes of events than this is sent as a {@link DeferredWatchResponse}
      * @param maxBytes a watch without {@code fragment} is canceled if one revision needs a larger response
      */
     public record ResponseLimits(int fragmentBytes, long inMemoryBytes, long maxBytes) {}

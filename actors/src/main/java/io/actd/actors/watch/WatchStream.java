@@ -93,7 +93,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             HistoryScan.@Nullable Result result, @Nullable Throwable failure) implements Command {}
 
     private record Measured(
-            @Nullable StoredResponse response, @Nullable Throwable failure) implements Command {}
+            @Nullable DeferredWatchResponse response,
+            @Nullable Throwable failure) implements Command {}
 
     /** The large revision that is being sent. */
     private static final class Transfer {
@@ -214,7 +215,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** Does all work that is now possible: the last message may have freed capacity or added work. */
     private void makeProgress() {
         outgoing.flush();
-        sendLarge();
+        sendLargeRevision();
         while (current == null && !requests.isEmpty() && outgoing.hasCapacity()) onRequest(requests.remove());
         readHistory();
         outgoing.flush();
@@ -333,7 +334,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         }
         if (watch.spec.heapBytes(delivery.events(), source.store().get())
                 > settings.fairShare(settings.response().inMemoryBytes())) {
-            awaitLarge(watch, delivery.revision());
+            enqueueLargeRevision(watch, delivery.revision());
             return;
         }
         watch.next = delivery.revision() + 1;
@@ -401,7 +402,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         send(watch, storeRevision, selected.events());
         // If other watches filled the page, this one keeps its position in the queue.
         boolean served = selected.nextRevision() > watch.next || watch.next > storeRevision;
-        if (selected.nextIsLarge()) awaitLarge(watch, selected.nextRevision());
+        if (selected.nextIsLarge()) enqueueLargeRevision(watch, selected.nextRevision());
         else if (served) advance(watch, selected.nextRevision(), storeRevision);
     }
 
@@ -442,13 +443,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     // ---- large revisions
 
-    private void awaitLarge(Watcher watch, long revision) {
+    private void enqueueLargeRevision(Watcher watch, long revision) {
         fallBehind(watch, revision);
         unsynced.addLarge(watch);
     }
 
     /** Runs the next step of the transfer once the sink is idle, or starts a transfer. */
-    private void sendLarge() {
+    private void sendLargeRevision() {
         if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
             var watch = transfer.watch;
             endTransfer(transfer);

@@ -75,7 +75,7 @@ class ActorFailureTest {
                 "forwarder",
                 "publisher",
                 "auto-compactor",
-                "store-keeper",
+                "store-flusher",
                 "snapshot-receiver",
                 "raft-node",
                 "wal-writer",

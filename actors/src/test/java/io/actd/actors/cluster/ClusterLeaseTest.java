@@ -72,7 +72,7 @@ class ClusterLeaseTest {
     }
 
     @Test
-    void revocationOutsideLeadersTerm_isRejectedNotForwarded() { // faults L1
+    void revocationOutsideLeadersTerm_isRejectedNotForwarded() { // track record L1
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             ok(leader.grant(7, 60));

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
-import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.environment.Clock;
@@ -52,7 +52,7 @@ class LostDiskTest {
             cluster.member(LOST).kill();
             var other = cluster.leader();
             TestCluster.await("replaced", () -> {
-                ClusterDirectory.registerDisk(other.api(), LOST, DISK);
+                ClusterInfoService.registerDisk(other.api(), LOST, DISK);
                 return other.api().state().members().find(DISK) != null;
             });
             assertNull(other.api().state().members().find(LOST));
@@ -88,12 +88,12 @@ class LostDiskTest {
                     .addPeerURLs(TestCluster.urlOf(4))
                     .build())));
             assertEquals(DiskStatus.AWAITING_REGISTRATION, diskStatus(asked, 4, DISK));
-            for (int i = 0; i < 3; i++) ClusterDirectory.registerDisk(asked.api(), 4, DISK);
+            for (int i = 0; i < 3; i++) ClusterInfoService.registerDisk(asked.api(), 4, DISK);
             TestCluster.await("bound", () -> diskStatus(asked, 4, DISK) == DiskStatus.REGISTERED);
-            ClusterDirectory.registerDisk(asked.api(), 4, DISK); // late
+            ClusterInfoService.registerDisk(asked.api(), 4, DISK); // late
             assertEquals(DiskStatus.MISMATCH, diskStatus(asked, 4, DISK + 1));
             TestCluster.await("replaced", () -> {
-                ClusterDirectory.registerDisk(asked.api(), 4, DISK + 1);
+                ClusterInfoService.registerDisk(asked.api(), 4, DISK + 1);
                 return asked.api().state().members().find(DISK + 1) != null;
             });
             assertEquals(DiskStatus.REGISTERED, diskStatus(asked, DISK + 1, DISK + 1));
@@ -111,7 +111,7 @@ class LostDiskTest {
             ready(cluster);
             var other = cluster.member(1);
             TestCluster.await("connected", () -> other.api().connections().isConnected(LOST));
-            for (int i = 0; i < 3; i++) ClusterDirectory.registerDisk(other.api(), LOST, DISK);
+            for (int i = 0; i < 3; i++) ClusterInfoService.registerDisk(other.api(), LOST, DISK);
             ok(other.put("later", "v"));
             assertNull(other.api().state().members().find(DISK));
         }

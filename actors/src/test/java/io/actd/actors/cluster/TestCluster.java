@@ -3,7 +3,7 @@ package io.actd.actors.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.ConfigFactory;
-import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.InMemoryNetwork;
@@ -156,7 +156,7 @@ final class TestCluster implements AutoCloseable {
                     .findFirst()
                     .orElseThrow();
             boolean awaited = asked.state().members().disks().getOrDefault(id, disk) == 0;
-            if (awaited) ClusterDirectory.registerDisk(asked, id, disk);
+            if (awaited) ClusterInfoService.registerDisk(asked, id, disk);
             return !awaited;
         });
         joining.start();

@@ -12,7 +12,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
@@ -167,7 +167,7 @@ final class TestMember {
 
     /** Its response to a process that asks for the cluster's membership. */
     DescribeResponse describe() {
-        return ClusterDirectory.response(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
+        return ClusterInfoService.response(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
     }
 
     /** True if it is running and was not rejected by the cluster. */

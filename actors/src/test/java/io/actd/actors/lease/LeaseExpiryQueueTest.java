@@ -72,7 +72,7 @@ class LeaseExpiryQueueTest {
     }
 
     @Test
-    void manyLeasesAtPromotion_areSpreadButNeverEarly() { // spec L-6, faults L9
+    void manyLeasesAtPromotion_areSpreadButNeverEarly() { // spec L-6, track record L9
         int count = 100_000;
         var infos = LongStream.range(0, count)
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
@@ -90,7 +90,7 @@ class LeaseExpiryQueueTest {
     }
 
     @Test
-    void grantsAndRevocations_leaveNothing() { // faults L6
+    void grantsAndRevocations_leaveNothing() { // track record L6
         var queue = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
         for (long id = 0; id < 200_000; id++) {
             queue.grant(id, 9_000_000_000L, 0, id);
@@ -117,7 +117,7 @@ class LeaseExpiryQueueTest {
     }
 
     @Test
-    void checkpointAfterPromotion_excludesTheExtension() { // spec L-6, L-7, faults L2
+    void checkpointAfterPromotion_excludesTheExtension() { // spec L-6, L-7, track record L2
         var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
         assertEquals(10, queue.pollCheckpoints(500, 10).getFirst().checkpointSeconds);
         assertEquals(10, queue.pollCheckpoints(1001, 10).getFirst().checkpointSeconds);

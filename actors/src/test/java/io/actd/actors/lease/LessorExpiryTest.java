@@ -59,7 +59,7 @@ class LessorExpiryTest {
     }
 
     @Test
-    void longestLease_neverOverflows() { // spec L-2, faults L4
+    void longestLease_neverOverflows() { // spec L-2, track record L4
         fixture.grant(1, 9_000_000_000L);
         assertEquals(9_000_000_000L, fixture.timeToLive(1).getTTL());
         assertEquals(9_000_000_000L, fixture.keepAlive(1).getTTL());
@@ -93,7 +93,7 @@ class LessorExpiryTest {
     }
 
     @Test
-    void manyLeasesExpire_atMostHundredRevocationsInFlight() { // spec L-5, faults L9
+    void manyLeasesExpire_atMostHundredRevocationsInFlight() { // spec L-5, track record L9
         for (int i = 1; i <= 700; i++) fixture.grant(i, 5);
         fixture.member.takeProposed();
         fixture.member.holdProposals();
@@ -113,7 +113,7 @@ class LessorExpiryTest {
     }
 
     @Test
-    void rejectedRevocation_isRetried() { // spec L-5, faults L7
+    void rejectedRevocation_isRetried() { // spec L-5, track record L7
         fixture.grant(1, 5);
         fixture.member.rejectProposals(EtcdError.TOO_MANY_REQUESTS);
         fixture.advanceSeconds(8);
@@ -124,7 +124,7 @@ class LessorExpiryTest {
     }
 
     @Test
-    void revocationAndExpiryRacing_revokeOnce() { // faults L8
+    void revocationAndExpiryRacing_revokeOnce() { // track record L8
         fixture.grant(1, 5);
         fixture.member.holdProposals();
         fixture.advanceSeconds(6);

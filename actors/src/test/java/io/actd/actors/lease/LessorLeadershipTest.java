@@ -47,7 +47,7 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void promotion_waitsUntilEverythingIsApplied() { // spec L-13, faults L4
+    void promotion_waitsUntilEverythingIsApplied() { // spec L-13, track record L4
         fixture.member.holdReads();
         fixture.promote(2);
         var keepAlive = fixture.keepAliveLater(1);
@@ -83,7 +83,7 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void demotion_failsWaitersAndStopsExpiry() { // spec L-12, faults L1, L8
+    void demotion_failsWaitersAndStopsExpiry() { // spec L-12, track record L1, L8
         fixture.promote(2);
         fixture.grant(1, 5);
         fixture.member.holdProposals();
@@ -116,7 +116,7 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void stalledLeader_confirmsBeforeItRenewsOrRevokes() { // spec L-13, faults L1
+    void stalledLeader_confirmsBeforeItRenewsOrRevokes() { // spec L-13, track record L1
         fixture.promote(2);
         fixture.grant(1, 5);
         fixture.grant(2, 60);
@@ -168,7 +168,7 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void longLease_nextLeaderContinuesFromCheckpoint() { // spec L-7, faults L2
+    void longLease_nextLeaderContinuesFromCheckpoint() { // spec L-7, track record L2
         fixture.promote(2);
         fixture.grant(1, 1000);
         fixture.grant(2, 299);
@@ -213,7 +213,7 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void unawareDeposedLeader_proposesNothing() { // spec L-7, faults L1
+    void unawareDeposedLeader_proposesNothing() { // spec L-7, track record L1
         fixture.promote(2);
         fixture.grant(1, 5);
         fixture.grant(2, 1000);

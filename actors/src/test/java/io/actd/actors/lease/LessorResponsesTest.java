@@ -46,7 +46,7 @@ class LessorResponsesTest {
     }
 
     @Test
-    void keepAliveOfUnknownLease_returnsZero() { // spec L-11, faults L3
+    void keepAliveOfUnknownLease_returnsZero() { // spec L-11, track record L3
         assertEquals(0, fixture.keepAlive(77).getTTL());
         fixture.grant(5, 60);
         fixture.revoke(5);
@@ -56,7 +56,7 @@ class LessorResponsesTest {
     }
 
     @Test
-    void keepAliveRightAfterAGrantElsewhere_waitsUntilItIsApplied() { // spec L-13, faults L5
+    void keepAliveRightAfterAGrantElsewhere_waitsUntilItIsApplied() { // spec L-13, track record L5
         fixture.member.holdReads();
         var response = fixture.keepAliveLater(5);
         fixture.settle();
@@ -77,7 +77,7 @@ class LessorResponsesTest {
     }
 
     @Test
-    void revocationNotReportedYet_isFoundInAppliedState() { // faults L3
+    void revocationNotReportedYet_isFoundInAppliedState() { // track record L3
         fixture.grant(5, 60);
         fixture.member.onChanges(changes -> {}); // the lessor has not heard of it yet
         fixture.revoke(5);
@@ -86,7 +86,7 @@ class LessorResponsesTest {
     }
 
     @Test
-    void revocationCommittedButNotAppliedYet_isAwaited() { // spec L-13, faults L3
+    void revocationCommittedButNotAppliedYet_isAwaited() { // spec L-13, track record L3
         fixture.grant(5, 60);
         fixture.member.holdReads();
         fixture.member.leadAhead(2);
@@ -105,7 +105,7 @@ class LessorResponsesTest {
 
     /** A new leader may have revoked the lease already. */
     @Test
-    void otherVotersExist_leadershipIsConfirmedFirst() { // spec L-13, faults L1
+    void otherVotersExist_leadershipIsConfirmedFirst() { // spec L-13, track record L1
         fixture.grant(5, 60);
         fixture.member.addVoters();
         fixture.member.rejectReads(EtcdError.TIMEOUT);
@@ -119,7 +119,7 @@ class LessorResponsesTest {
      * already.
      */
     @Test
-    void removedLeader_confirmsLeadershipFirst() { // spec L-13, faults L1
+    void removedLeader_confirmsLeadershipFirst() { // spec L-13, track record L1
         fixture.grant(5, 60);
         fixture.member.addVoters();
         fixture.member.removeItself();

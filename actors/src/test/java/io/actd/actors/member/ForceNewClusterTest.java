@@ -25,7 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Spec OP-52, faults M6: the result has one voter and no learner, whatever changes were in flight. */
+/** Spec OP-52, track record M6: the result has one voter and no learner, whatever changes were in flight. */
 class ForceNewClusterTest {
     private static final long TERM = 4;
 

@@ -253,7 +253,7 @@ class MemberTest {
     }
 
     @Test
-    void diskNearlyFull_rejectsWritesUntilAlarmIsDisarmed() throws Exception { // spec MT-7; faults D20
+    void diskNearlyFull_rejectsWritesUntilAlarmIsDisarmed() throws Exception { // spec MT-7; track record D20
         var small = new SimulatedDisk();
         disk = small;
         diskReserveBytes = 1 << 20;
@@ -279,7 +279,7 @@ class MemberTest {
     }
 
     @Test
-    void noSpaceForFlush_memberExitsWithoutLosingWrites() throws Exception { // faults D20
+    void noSpaceForFlush_memberExitsWithoutLosingWrites() throws Exception { // track record D20
         var small = new SimulatedDisk();
         disk = small;
         Files.createDirectories(dir.resolve("member").resolve("snap")); // LevelDB uses the real disk

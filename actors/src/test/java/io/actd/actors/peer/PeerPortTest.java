@@ -139,7 +139,7 @@ class PeerPortTest {
     }
 
     @Test
-    void unknownOrCorruptMessage_isSkippedOrClosesConnection() throws Exception { // faults M4
+    void unknownOrCorruptMessage_isSkippedOrClosesConnection() throws Exception { // track record M4
         var socket = openChannel(8);
         var valid = frame(MessageCodec.encode(heartbeat(8, 2, 1)));
         socket.getOutputStream().write(frame(Envelope.newBuilder().setTerm(1).build()));

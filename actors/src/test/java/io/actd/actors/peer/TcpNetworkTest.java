@@ -187,7 +187,7 @@ class TcpNetworkTest {
     }
 
     @Test
-    void wrongIncarnationOrReceiver_isRejectedAndCounted() { // faults M4
+    void wrongIncarnationOrReceiver_isRejectedAndCounted() { // track record M4
         var foreign = closedLater(new TcpMember(0xbad, 2, freeUrl(), false));
         one.setPeer(2, freeUrl());
         foreign.setPeer(1, one.url);

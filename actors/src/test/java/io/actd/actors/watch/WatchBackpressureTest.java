@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Spec W-32 and faults W4, W11, W12: slow readers, many watches, many watches created and cancelled. */
+/** Spec W-32 and track record W4, W11, W12: slow readers, many watches, many watches created and cancelled. */
 class WatchBackpressureTest {
     private final ManualExecutor disk = new ManualExecutor();
     private final WatchFixture fixture = new WatchFixture(WatchFixture.SETTINGS, disk);
@@ -32,13 +32,13 @@ class WatchBackpressureTest {
     @Test
     void slowReader_fallsBehindThenCatchesUp() { // spec W-32
         var slow = fixture.open();
-        var quick = fixture.open();
+        var fast = fixture.open();
         slow.created(watch("k", "l"));
-        quick.created(watch("k", "l"));
+        fast.created(watch("k", "l"));
         slow.stopReading();
         for (long revision = 1; revision < 1001; revision += 50) {
             fixture.puts(50);
-            assertExactly(revision + 1, revision + 50, quick.eventsUpTo(revision + 50));
+            assertExactly(revision + 1, revision + 50, fast.eventsUpTo(revision + 50));
         }
         fixture.awaitCounts(2, 1, 2);
         disk.release();
@@ -64,7 +64,7 @@ class WatchBackpressureTest {
     }
 
     @Test
-    void slowReader_hasBoundedQueue() { // spec W-32, faults W12
+    void slowReader_hasBoundedQueue() { // spec W-32, track record W12
         var slow = fixture.open();
         slow.created(watch("k", "l"));
         slow.stopReading();
@@ -89,11 +89,11 @@ class WatchBackpressureTest {
                 slow.getLast().created(watch("k", "l"));
                 slow.getLast().stopReading();
             }
-            var quick = full.open();
-            quick.created(watch("k", "l"));
+            var fast = full.open();
+            fast.created(watch("k", "l"));
             for (int i = 0; i < 300; i++) {
                 full.put("k", value);
-                assertExactly(i + 2, i + 2, quick.eventsUpTo(i + 2));
+                assertExactly(i + 2, i + 2, fast.eventsUpTo(i + 2));
             }
             full.awaitCounts(41, 40, 41);
             // Beyond the limit, each stream may still hold 4 KiB in a batch and in the queue behind it.
@@ -104,7 +104,7 @@ class WatchBackpressureTest {
                 assertExactly(2, 301, client.eventsUpTo(301));
                 client.close();
             }
-            quick.close();
+            fast.close();
             full.awaitCounts(0, 0, 0);
             full.await(() -> tight.budget().usedBytes() == 0);
         }
@@ -177,7 +177,7 @@ class WatchBackpressureTest {
     }
 
     @Test
-    void eightHundredWatchesOnOneStream_nothingIsLost() { // faults W4
+    void eightHundredWatchesOnOneStream_nothingIsLost() { // track record W4
         disk.release();
         var client = fixture.open();
         for (int i = 0; i < 800; i++) client.created(watch("k", "l").setPrevKv(i % 2 == 0));
@@ -199,7 +199,7 @@ class WatchBackpressureTest {
     }
 
     @Test
-    void thousandsOfCreationsAndCancels_leaveNothing() { // faults W11
+    void thousandsOfCreationsAndCancels_leaveNothing() { // track record W11
         var client = fixture.open();
         for (int round = 0; round < 100; round++) {
             for (int i = 0; i < 100; i++) {

@@ -64,7 +64,7 @@ class WatchCancellationTest {
     }
 
     @Test
-    void compactionDuringCatchUp_cancelsOnlyAffectedWatches() { // spec W-25, faults W4
+    void compactionDuringCatchUp_cancelsOnlyAffectedWatches() { // spec W-25, track record W4
         fixture.puts(9);
         client.created(watch("k", "l").setStartRevision(3));
         var early = disk.take();
@@ -101,7 +101,7 @@ class WatchCancellationTest {
     }
 
     @Test
-    void snapshotInstalled_watchesCatchUp() { // spec W-31, faults W1, W2
+    void snapshotInstalled_watchesCatchUp() { // spec W-31, track record W1, W2
         disk.release();
         client.created(watch("k", "l"));
         client.created(watch("k", "l").setStartRevision(9));

@@ -41,7 +41,7 @@ final class WatchClient implements WatchResponseSink {
     }
 
     @Override
-    public void sendStored(StoredResponse response) {
+    public void sendStored(DeferredWatchResponse response) {
         var whole = response.readAll();
         assertEquals(whole.getSerializedSize(), response.sizeBytes());
         stored.incrementAndGet();

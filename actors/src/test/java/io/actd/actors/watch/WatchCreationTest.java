@@ -58,7 +58,7 @@ class WatchCreationTest {
     }
 
     @Test
-    void idZero_isAssignedUpwardAndNeverAgain() { // spec W-4, faults W9
+    void idZero_isAssignedUpwardAndNeverAgain() { // spec W-4, track record W9
         assertEquals(0, client.created(watch("a")).getWatchId());
         assertEquals(2, client.created(watch("a").setWatchId(2)).getWatchId());
         assertEquals(1, client.created(watch("a")).getWatchId());
@@ -115,7 +115,7 @@ class WatchCreationTest {
     }
 
     @Test
-    void negativeStart_isRejectedFirst() { // spec W-5, W-8, faults W8
+    void negativeStart_isRejectedFirst() { // spec W-5, W-8, track record W8
         expectRejected(watch("b", "a").setStartRevision(-1).setWatchId(-1), EtcdError.COMPACTED);
         fixture.put("k", "2");
         client.created(watch("k"));

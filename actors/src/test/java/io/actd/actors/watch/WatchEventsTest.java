@@ -120,7 +120,7 @@ class WatchEventsTest {
     }
 
     @Test
-    void watchesOfOneStream_eachGetTheirOwn() { // spec W-1, W-17, faults W7
+    void watchesOfOneStream_eachGetTheirOwn() { // spec W-1, W-17, track record W7
         client.created(watch("a"));
         client.created(watch("a"));
         client.created(watch("a", "c"));
@@ -179,7 +179,7 @@ class WatchEventsTest {
     }
 
     @Test
-    void deleteAtTheCompactedRevision_stillArrives() { // faults W5, W6
+    void deleteAtTheCompactedRevision_stillArrives() { // track record W5, W6
         fixture.put("k", "v");
         fixture.delete("k");
         fixture.compact(3);
@@ -189,7 +189,7 @@ class WatchEventsTest {
     }
 
     @Test
-    void resumeAtLastPlusOne_givesExactlyTheMissing() { // spec W-30, faults W13
+    void resumeAtLastPlusOne_givesExactlyTheMissing() { // spec W-30, track record W13
         client.created(watch("k", "l"));
         fixture.puts(3);
         assertEquals(3, client.eventsUpTo(4).size());

@@ -30,7 +30,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void idleWatch_isNotifiedEachIntervalIfRequested() { // spec W-21, W-22, faults W10
+    void idleWatch_isNotifiedEachIntervalIfRequested() { // spec W-21, W-22, track record W10
         client.created(watch("a").setProgressNotify(true));
         client.created(watch("a"));
         fixture.puts(3);
@@ -61,7 +61,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void futureWatch_isNotNotifiedBeforeItsRevision() { // spec W-22, faults W2
+    void futureWatch_isNotNotifiedBeforeItsRevision() { // spec W-22, track record W2
         client.created(watch("a").setStartRevision(3).setProgressNotify(true));
         fixture.time.timePasses(PERIOD);
         client.expectNothing();
@@ -75,7 +75,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void unsyncedWatch_isNotNotifiedAndBlocksProgressRequests() { // spec W-22, W-23, faults W3
+    void unsyncedWatch_isNotNotifiedAndBlocksProgressRequests() { // spec W-22, W-23, track record W3
         fixture.put("a", "1");
         client.created(watch("b").setProgressNotify(true));
         client.created(watch("a").setStartRevision(1).setProgressNotify(true));
@@ -91,7 +91,7 @@ class WatchProgressTest {
     }
 
     @Test
-    void progressRequest_respondsAfterAllEarlierEvents() { // spec W-20, W-23, W-24, faults W3
+    void progressRequest_respondsAfterAllEarlierEvents() { // spec W-20, W-23, W-24, track record W3
         client.created(watch("k", "l"));
         for (int round = 0; round < 50; round++) {
             fixture.puts(3);

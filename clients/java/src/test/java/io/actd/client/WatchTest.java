@@ -149,7 +149,7 @@ class WatchTest extends ServerTest {
     void slowListener_missesNothingAndBlocksNoOtherWatch() throws Exception {
         var go = new CountDownLatch(1);
         var slow = new RecordingListener();
-        var quick = new RecordingListener();
+        var fast = new RecordingListener();
         int changes = 40;
         String value = "x".repeat(1 << 20);
         try (var client = Store.connect(server.url());
@@ -162,9 +162,9 @@ class WatchTest extends ServerTest {
                     slow.lines.add(change.key().toString());
                 });
                 var other = client.watch(
-                        prefix("c/"), change -> quick.lines.add(change.key().toString()))) {
+                        prefix("c/"), change -> fast.lines.add(change.key().toString()))) {
             for (int i = 0; i < changes; i++) store.put("c/" + i, value);
-            for (int i = 0; i < changes; i++) assertEquals("c/" + i, quick.next());
+            for (int i = 0; i < changes; i++) assertEquals("c/" + i, fast.next());
             go.countDown();
             for (int i = 0; i < changes; i++) assertEquals("c/" + i, slow.next());
         }

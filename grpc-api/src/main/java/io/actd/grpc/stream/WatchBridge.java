@@ -1,7 +1,7 @@
 package io.actd.grpc.stream;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.actd.actors.watch.StoredResponse;
+import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchApi;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
@@ -60,9 +60,9 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
     private final FlowShape<WatchRequest, WatchResponse> shape = FlowShape.of(in, out);
     private final Dependencies dependencies;
     private final Caller caller;
-    private final Function<StoredResponse, WatchResponse> fromStore;
+    private final Function<DeferredWatchResponse, WatchResponse> fromStore;
 
-    WatchBridge(Dependencies dependencies, Caller caller, Function<StoredResponse, WatchResponse> fromStore) {
+    WatchBridge(Dependencies dependencies, Caller caller, Function<DeferredWatchResponse, WatchResponse> fromStore) {
         this.dependencies = dependencies;
         this.caller = caller;
         this.fromStore = fromStore;
@@ -172,7 +172,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         }
 
         @Override
-        public void sendStored(StoredResponse response) {
+        public void sendStored(DeferredWatchResponse response) {
             onBatch.invoke(new ArrayDeque<>(List.of(fromStore.apply(response))));
         }
 

@@ -2,7 +2,7 @@ package io.actd.grpc.stream;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.actd.actors.watch.StoredResponse;
+import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.StreamEncoding;
 import io.actd.grpc.call.StreamMessage;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hands large watch responses to their connections in parts of {@link #PART_BYTES}. Thread-safe.
  *
- * <p>A client that stops reading a {@link StoredResponse} holds one part, even in the middle of a large value: the encoded event
+ * <p>A client that stops reading a {@link DeferredWatchResponse} holds one part, even in the middle of a large value: the encoded event
  * is only softly reachable, and is read again if the garbage collector has cleared it. Streams that send the same event at the same
  * time share its encoding.
  */
@@ -39,7 +39,7 @@ final class WatchEncoder {
         this.reads = reads;
     }
 
-    StreamMessage.InParts of(StoredResponse response) {
+    StreamMessage.InParts of(DeferredWatchResponse response) {
         int size = Math.toIntExact(response.sizeBytes());
         return new StreamMessage.InParts(
                 size,
@@ -52,7 +52,7 @@ final class WatchEncoder {
 
     /** How far one response is sent. One thread at a time. */
     private final class Cursor {
-        private final StoredResponse response;
+        private final DeferredWatchResponse response;
         private final StreamEncoding encoding;
         /** The bytes that precede the next chunk. */
         private ByteString prefix;
@@ -64,7 +64,7 @@ final class WatchEncoder {
 
         private int offset;
 
-        Cursor(StoredResponse response, StreamEncoding encoding, ByteString begin) {
+        Cursor(DeferredWatchResponse response, StreamEncoding encoding, ByteString begin) {
             this.response = response;
             this.encoding = encoding;
             this.prefix = begin;
@@ -75,7 +75,7 @@ final class WatchEncoder {
         @Nullable
         ByteString next() {
             byte[] bytes = encoded.get();
-            while (bytes == null && position != StoredResponse.END) bytes = read();
+            while (bytes == null && position != DeferredWatchResponse.END) bytes = read();
             if (bytes == null) return null;
             int length = Math.min(PART_BYTES, bytes.length - offset);
             var part = ByteString.fromArray(bytes, offset, length);
@@ -86,12 +86,12 @@ final class WatchEncoder {
             position = nextPosition;
             offset = 0;
             encoded.clear();
-            return position == StoredResponse.END ? part.concat(encoding.end()) : part;
+            return position == DeferredWatchResponse.END ? part.concat(encoding.end()) : part;
         }
 
         /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */
         private byte @Nullable [] read() {
-            StoredResponse.Chunk chunk;
+            DeferredWatchResponse.Chunk chunk;
             try {
                 chunk = response.read(position, PART_BYTES);
             } catch (ReadCompactedException | BackendClosedException e) {
@@ -107,7 +107,7 @@ final class WatchEncoder {
             return bytes;
         }
 
-        private byte[] encode(StoredResponse.Chunk chunk) {
+        private byte[] encode(DeferredWatchResponse.Chunk chunk) {
             var first = chunk.events().getFirst();
             if (first.getSerializedSize() <= PART_BYTES) return encoding.events(chunk.events());
             var id = new EventId(encoding, first.getKv().getModRevision(), chunk.sub(), first.hasPrevKv());

@@ -2,7 +2,7 @@ package io.actd.grpc.stream;
 
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
-import io.actd.actors.watch.StoredResponse;
+import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchApi;
 import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
@@ -40,6 +40,6 @@ public final class WatchService implements Watch {
      * filter NODELETE: the puts of one revision are no larger than a request.
      */
     public Source<WatchResponse, NotUsed> watch(WatchRequest create, Caller caller) {
-        return Source.single(create).via(new WatchBridge(dependencies, caller, StoredResponse::readAll));
+        return Source.single(create).via(new WatchBridge(dependencies, caller, DeferredWatchResponse::readAll));
     }
 }

@@ -31,7 +31,7 @@ final class PortSettings {
         backlog = config.getInt("server.backlog");
         maxStreams = limits.maxConcurrentStreams();
         idleFramesPerSecond = config.getInt("idle-frames-per-second");
-        requestTimeout = config.getDuration("request-patience");
+        requestTimeout = config.getDuration("request-receive-timeout");
         var keepAlive = limits.keepAlive();
         pingInterval = keepAlive.interval();
         pingTimeout = keepAlive.timeout().isZero() ? pingInterval : keepAlive.timeout();

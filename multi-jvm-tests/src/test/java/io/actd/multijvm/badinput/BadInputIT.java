@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.BytesMethod;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.client.WatchStream;
+import io.actd.multijvm.client.WatchStreamClient;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -250,7 +250,7 @@ class BadInputIT {
     @Test
     void tenThousandWatches_openedAndCancelled() {
         try (EtcdClient client = EtcdClient.connect(server.endpoint());
-                WatchStream watch = client.watch()) {
+                WatchStreamClient watch = client.watch()) {
             WatchCreateRequest create = WatchCreateRequest.newBuilder()
                     .setKey(EtcdClient.bytes("w"))
                     .setRangeEnd(EtcdClient.bytes("x"))
@@ -270,7 +270,7 @@ class BadInputIT {
             }
             client.put("w", "nobody watches");
             for (int i = 0; i < 1_000; i++) {
-                try (WatchStream stream = client.watch()) {
+                try (WatchStreamClient stream = client.watch()) {
                     stream.create(create);
                 }
             }
@@ -287,7 +287,7 @@ class BadInputIT {
         List<RawHttp2> nonReaders = new ArrayList<>();
         try (EtcdClient writer = EtcdClient.connect(server.endpoint());
                 EtcdClient reader = EtcdClient.connect(server.endpoint());
-                WatchStream healthy = reader.watch()) {
+                WatchStreamClient healthy = reader.watch()) {
             healthy.createForAll(0);
             healthy.stream().await(0);
             for (int i = 0; i < 10; i++) {
@@ -295,7 +295,7 @@ class BadInputIT {
             }
             String value = "v".repeat(10_000);
             for (int i = 0; i < values; i++) {
-                writer.put("deaf/" + i % 10, value);
+                writer.put("unread/" + i % 10, value);
             }
             Await.until(
                     "healthy watcher has all", TIMEOUT, () -> healthy.events(0).size() >= values);

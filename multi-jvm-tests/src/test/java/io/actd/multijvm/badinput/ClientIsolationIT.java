@@ -122,7 +122,7 @@ class ClientIsolationIT {
         var create = WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes("watched"));
         try (RawHttp2 connection = RawHttp2.connect(server.endpoint()).sendPreface();
                 EtcdClient other = EtcdClient.connect(server.endpoint())) {
-            other.put("neighbour", "the next call is answered");
+            other.put("neighbour", "the next call is served");
             connection
                     .call(1, "/etcdserverpb.Watch/Watch", "application/grpc")
                     .frame(
@@ -136,7 +136,7 @@ class ClientIsolationIT {
 
             malformed.sender().send(connection, 3);
             connection.call(5, RANGE, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 5, range());
-            assertTrue(connection.readUntil("the next call is answered"), "the next call is not answered");
+            assertTrue(connection.readUntil("the next call is served"), "the next call is not served");
             other.put("watched", "the watch lives on");
             assertTrue(connection.readUntil("the watch lives on"), "the watch has ended");
         }

@@ -156,8 +156,8 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** Opens a Watch stream. */
-    public WatchStream watch() {
-        return WatchStream.open(channel);
+    public WatchStreamClient watch() {
+        return WatchStreamClient.open(channel);
     }
 
     @Override

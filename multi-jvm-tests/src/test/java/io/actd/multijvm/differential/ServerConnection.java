@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.client.WatchStream;
+import io.actd.multijvm.client.WatchStreamClient;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.api.LeaseGrpc;
@@ -30,8 +30,8 @@ final class ServerConnection implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final EtcdClient client;
-    private final List<WatchStream> streams = new ArrayList<>();
-    private final WatchStream log;
+    private final List<WatchStreamClient> streams = new ArrayList<>();
+    private final WatchStreamClient log;
     private final int[] created = new int[STREAMS];
     private final int[] sorted = new int[STREAMS]; // the number of responses of each stream that are in byWatcher
     private final Map<Step.WatcherId, List<WatchResponse>> byWatcher = new HashMap<>();
@@ -78,7 +78,7 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private StepResult open(Step.OpenWatch open) {
-        WatchStream stream = streams.get(open.stream());
+        WatchStreamClient stream = streams.get(open.stream());
         int before = created[open.stream()]++;
         stream.create(open.request());
         List<WatchResponse> responses = awaitResponses(stream.stream(), WatchResponse::getCreated, before + 1);
@@ -86,7 +86,7 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private StepResult cancel(Step.WatcherId watcher) {
-        WatchStream stream = streams.get(watcher.stream());
+        WatchStreamClient stream = streams.get(watcher.stream());
         stream.cancel(watcher.id());
         return new StepResult.Success(awaitResponses(stream.stream(), response -> isCancellation(response, watcher), 1)
                 .get(0));
@@ -154,7 +154,7 @@ final class ServerConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        streams.forEach(WatchStream::close);
+        streams.forEach(WatchStreamClient::close);
         log.close();
         client.close();
     }

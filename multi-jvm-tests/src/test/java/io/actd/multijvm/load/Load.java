@@ -162,7 +162,7 @@ public final class Load {
                     new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recorder, client));
             clients.add(Thread.ofPlatform()
                     .daemon()
-                    .name("crowd " + client)
+                    .name("watchers " + client)
                     .start(() -> load.run(server, () -> clientsStopped)));
         }
         return this;

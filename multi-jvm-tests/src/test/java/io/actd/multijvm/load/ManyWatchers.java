@@ -46,7 +46,7 @@ public final class ManyWatchers implements AutoCloseable {
     private static final int IN_FLIGHT = 500;
     private static final int MAX_ATTEMPTS = 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final ByteString HOT_KEY = EtcdClient.bytes("crowd/hot");
+    private static final ByteString HOT_KEY = EtcdClient.bytes("watchers/hot");
 
     private final List<? extends ServerEndpoint> servers;
     private final EtcdClient writer;
@@ -78,7 +78,7 @@ public final class ManyWatchers implements AutoCloseable {
     }
 
     private static ByteString key(int number) {
-        return EtcdClient.bytes("crowd/" + number % KEYS);
+        return EtcdClient.bytes("watchers/" + number % KEYS);
     }
 
     private EtcdClient connection(int stream) {

@@ -2,7 +2,7 @@ package io.actd.node.server;
 
 import io.actd.actors.bootstrap.BootstrapProtocol;
 import io.actd.actors.bootstrap.ClusterDescription;
-import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
@@ -63,7 +63,7 @@ final class BootstrapOrJoin {
     private static final String WAITING = "waiting for other members: ";
 
     private final InitialCluster cluster;
-    private final ClusterDirectoryClient directoryClient;
+    private final ClusterInfoClient directoryClient;
     private final long disk;
     /** False if this member has belonged to a cluster, and so must not bootstrap another. */
     private final boolean mayBootstrap;
@@ -92,7 +92,7 @@ final class BootstrapOrJoin {
      * @param disk the ID of this member's disk, which has no WAL
      * @param mayBootstrap false if the member has lost its WAL, so its cluster is known to exist
      */
-    BootstrapOrJoin(InitialCluster cluster, ClusterDirectoryClient directoryClient, long disk, boolean mayBootstrap) {
+    BootstrapOrJoin(InitialCluster cluster, ClusterInfoClient directoryClient, long disk, boolean mayBootstrap) {
         this.mayBootstrap = mayBootstrap;
         this.cluster = cluster;
         this.directoryClient = directoryClient;

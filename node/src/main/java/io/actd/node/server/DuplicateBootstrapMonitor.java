@@ -1,7 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.bootstrap.ClusterDescription;
-import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
@@ -35,7 +35,7 @@ final class DuplicateBootstrapMonitor {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_REQUESTS = 16;
 
-    private final ClusterDirectoryClient directoryClient;
+    private final ClusterInfoClient directoryClient;
     private final NodeConfig config;
     private final Environment environment;
     private final BooleanSupplier isReady;
@@ -44,10 +44,7 @@ final class DuplicateBootstrapMonitor {
 
     /** @param isReady whether the member has applied the log with which it started */
     DuplicateBootstrapMonitor(
-            ClusterDirectoryClient directoryClient,
-            NodeConfig config,
-            Environment environment,
-            BooleanSupplier isReady) {
+            ClusterInfoClient directoryClient, NodeConfig config, Environment environment, BooleanSupplier isReady) {
         this.isReady = isReady;
         this.directoryClient = directoryClient;
         this.config = config;

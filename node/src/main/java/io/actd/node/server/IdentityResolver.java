@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class IdentityResolver {
     private final NodeConfig config;
     private final Environment environment;
-    private final ClusterDirectoryClient directoryClient;
+    private final ClusterInfoClient directoryClient;
 
     /** The response to peers during a restart. */
     private volatile DescribeResponse starting = NotReady.INSTANCE;
@@ -27,7 +27,7 @@ final class IdentityResolver {
     /** Null on a restart, and before {@link #resolve} is called. */
     private volatile @Nullable BootstrapOrJoin inProgress;
 
-    IdentityResolver(NodeConfig config, Environment environment, ClusterDirectoryClient directoryClient) {
+    IdentityResolver(NodeConfig config, Environment environment, ClusterInfoClient directoryClient) {
         this.config = config;
         this.environment = environment;
         this.directoryClient = directoryClient;

@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
@@ -88,7 +88,7 @@ final class MembershipMonitor {
 
     /** Queries one peer. Ignores a response from another cluster, or from a member without a cluster. */
     private void query(String url) {
-        new ClusterDirectoryClient(network)
+        new ClusterInfoClient(network)
                 .ask(url, identity.self().getID(), TIMEOUT)
                 .thenAccept(response -> {
                     if (isOfThisCluster(response)) onResponse((Described) response);

@@ -1,7 +1,7 @@
 package io.actd.node.server;
 
-import io.actd.actors.bootstrap.ClusterDirectory;
-import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.ClusterInfoClient;
+import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
@@ -89,8 +89,8 @@ public final class Node {
         this.system = new ActorSystemFactory(config, host, tls, this::isReady).create(Guardian.create(this::member));
         this.listeners = new Listeners(system, config, metrics, security);
         this.duplicateBootstrap = new DuplicateBootstrapMonitor(
-                new ClusterDirectoryClient(network), config, environment, () -> readyMember() != null);
-        this.identityResolver = new IdentityResolver(config, environment, new ClusterDirectoryClient(network));
+                new ClusterInfoClient(network), config, environment, () -> readyMember() != null);
+        this.identityResolver = new IdentityResolver(config, environment, new ClusterInfoClient(network));
         this.restarter = new NodeRestarter(host);
     }
 
@@ -125,14 +125,12 @@ public final class Node {
 
     private void openPeerPorts() throws StartupException {
         var directory = system.systemActorOf(
-                ClusterDirectory.create(identityResolver::describe, () -> opened.getNow(null), this::readyMember),
-                ClusterDirectory.NAME,
+                ClusterInfoService.create(identityResolver::describe, () -> opened.getNow(null), this::readyMember),
+                ClusterInfoService.NAME,
                 Props.empty());
         try {
             network.listen(
-                    StartupLog.texts(config.urls().peers()),
-                    system,
-                    ClusterDirectoryClient.responder(directory, system));
+                    StartupLog.texts(config.urls().peers()), system, ClusterInfoClient.responder(directory, system));
         } catch (IOException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The span of one call. If the call proposed a command, the span has one child per stage, in this order:
- * {@code proposed}, {@code in the log}, {@code committed}, {@code applied}, {@code answered}. A stage ends when its
+ * {@code proposed}, {@code persisted}, {@code committed}, {@code applied}, {@code responded}. A stage ends when its
  * event happens on this member. A quorum that excludes this member may commit a command before it is persisted here.
  */
 final class CallTrace implements Trace {
@@ -49,10 +49,10 @@ final class CallTrace implements Trace {
         long now = System.nanoTime();
         if (appliedNanos != 0) {
             long at = recordStage("proposed", times.nanoTime(), proposedNanos);
-            at = recordStage("in the log", at, persistedNanos);
+            at = recordStage("persisted", at, persistedNanos);
             at = recordStage("committed", at, committedNanos);
             at = recordStage("applied", at, appliedNanos);
-            recordStage("answered", at, now);
+            recordStage("responded", at, now);
         } else if (requestId != 0) {
             tracing.untrack(requestId);
         }

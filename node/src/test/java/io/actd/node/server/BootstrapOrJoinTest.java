@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.bootstrap.ClusterDescription;
-import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.JoinMessage;
 import io.actd.actors.bootstrap.JoinMessage.DescribeRequest;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
@@ -95,7 +95,7 @@ class BootstrapOrJoinTest {
                 "--initial-advertise-peer-urls=" + OWN,
                 "--initial-cluster-state=" + state);
         var initial = InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), flags)));
-        return new BootstrapOrJoin(initial, new ClusterDirectoryClient(network()), 5, true);
+        return new BootstrapOrJoin(initial, new ClusterInfoClient(network()), 5, true);
     }
 
     /** A peer that accepts connections, and responds once it has been given a response. */
@@ -117,7 +117,7 @@ class BootstrapOrJoinTest {
                     .listen(
                             List.of(url),
                             kit.system(),
-                            ClusterDirectoryClient.responder(kit.spawn(directory), kit.system()));
+                            ClusterInfoClient.responder(kit.spawn(directory), kit.system()));
         }
 
         void respond(DescribeResponse next) {

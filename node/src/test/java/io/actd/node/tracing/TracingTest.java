@@ -82,7 +82,7 @@ class TracingTest {
                     .filter(span -> span.parent().equals(call.id()))
                     .toList();
             assertEquals(
-                    List.of("proposed", "in the log", "committed", "applied", "answered"),
+                    List.of("proposed", "persisted", "committed", "applied", "responded"),
                     stages.stream().map(Received::name).toList());
             long at = call.startNanos();
             for (var stage : stages) {

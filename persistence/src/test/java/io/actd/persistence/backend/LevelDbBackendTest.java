@@ -280,7 +280,7 @@ final class LevelDbBackendTest {
 
     /** LevelDB renames CURRENT without a sync. The test repeats that rename on the simulated disk. */
     @Test
-    void open_makesTheManifestRenameDurable() throws IOException { // faults D2
+    void open_makesTheManifestRenameDurable() throws IOException { // track record D2
         for (int seed = 0; seed < 8; seed++) {
             var disk = new SimulatedDisk();
             var db = directory.resolve("db" + seed);
@@ -329,7 +329,7 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void lowDiskSpace_failsBeforeLevelDbWrites() throws IOException { // faults D20
+    void lowDiskSpace_failsBeforeLevelDbWrites() throws IOException { // track record D20
         var disk = new SimulatedDisk();
         var db = directory.resolve("db");
         disk.createDirectories(db);

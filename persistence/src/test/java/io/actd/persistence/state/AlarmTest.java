@@ -113,7 +113,7 @@ class AlarmTest {
     }
 
     @Test
-    void noSpaceAlarm_blocksOnlyCommandsThatUseSpace() { // spec MT-7; faults D20
+    void noSpaceAlarm_blocksOnlyCommandsThatUseSpace() { // spec MT-7; track record D20
         machine.grant(11, 60);
         machine.put(put("a", "1").setLease(11));
         ask(AlarmAction.ACTIVATE, 99, AlarmType.NOSPACE);

@@ -66,7 +66,7 @@ class LeaseTest {
     }
 
     @Test
-    void grant_acceptsNegativeIdsAndRejectsUsedOnes() { // spec L-1; faults D7
+    void grant_acceptsNegativeIdsAndRejectsUsedOnes() { // spec L-1; track record D7
         assertEquals(-3, machine.grant(-3, 10).getID());
         assertEquals(EtcdError.LEASE_EXISTS, errorOf(machine.apply(StateMachineFixture.grantCommand(-3, 10))));
         assertEquals(
@@ -97,7 +97,7 @@ class LeaseTest {
     }
 
     @Test
-    void revokeWithoutKeys_usesNoRevision() { // spec L-4, R-3; faults L3
+    void revokeWithoutKeys_usesNoRevision() { // spec L-4, R-3; track record L3
         machine.grant(11, 60);
         assertEquals(1, machine.revoke(11).getHeader().getRevision());
         assertEquals(EtcdError.LEASE_NOT_FOUND, errorOf(machine.apply(StateMachineFixture.revokeCommand(11))));

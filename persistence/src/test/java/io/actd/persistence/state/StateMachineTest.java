@@ -157,7 +157,7 @@ class StateMachineTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void crash_losesNothingAndAppliesNothingTwice(long seed) { // faults D1, D3, D8, D21
+    void crash_losesNothingAndAppliesNothingTwice(long seed) { // track record D1, D3, D8, D21
         var commands = new RandomCommands(seed);
         machine.change(
                 ConfChanges.bootstrap(Member.newBuilder().setID(7).setName("n").build()));

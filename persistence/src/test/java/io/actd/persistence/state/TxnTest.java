@@ -177,7 +177,7 @@ class TxnTest {
     }
 
     @Test
-    void failingOp_failsTheWholeTxn() { // spec TX-8; faults D5
+    void failingOp_failsTheWholeTxn() { // spec TX-8; track record D5
         machine.put("a", "0");
         assertRejectedWithoutChange(EtcdError.FUTURE_REVISION, txn(op(put("b", "1")), op(get("a").setRevision(3))));
         assertRejectedWithoutChange(
@@ -204,7 +204,7 @@ class TxnTest {
 
     /** Members delete compacted records at different times, which must not affect what a txn reads at a revision. */
     @Test
-    void rangeAtARevision_doesNotDependOnPhysicalCompaction() { // spec TX-9, C-2; faults D6
+    void rangeAtARevision_doesNotDependOnPhysicalCompaction() { // spec TX-9, C-2; track record D6
         try (var slow = new StateMachineFixture()) {
             for (var each : List.of(machine, slow)) {
                 each.put("a", "1");

@@ -101,7 +101,7 @@ class UpgradeTest {
     }
 
     @Test
-    void commandOfALaterVersion_stopsTheMember() { // faults D21
+    void commandOfALaterVersion_stopsTheMember() { // track record D21
         var machine = machine(2, 1, ServerVersion.CURRENT);
         raise(machine, ServerVersion.CURRENT.toString());
         var put = command().setPut(TestRequests.put("a", "1")).setUnknownFields(LATER);

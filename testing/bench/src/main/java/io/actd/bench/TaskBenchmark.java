@@ -43,8 +43,7 @@ final class TaskBenchmark {
             new Task(
                     "start",
                     1,
-                    target ->
-                            record(target, "one member, from the start until a Put is answered", target.startMillis())),
+                    target -> record(target, "one member, from the start until a Put succeeds", target.startMillis())),
             new Task("cluster", 3, this::newCluster),
             new Task("connections", 1, this::connections),
             new Task("lists", 1, this::lists),
@@ -100,7 +99,7 @@ final class TaskBenchmark {
     }
 
     private void newCluster(ServerUnderTest target) {
-        record(target, "three members, from the start until a Put is answered", target.startMillis());
+        record(target, "three members, from the start until a Put succeeds", target.startMillis());
         try (var client =
                 target.client(target.ports(ServerUnderTest.Members.FOLLOWER).getFirst(), 1)) {
             record(

@@ -364,9 +364,9 @@ public final class Simulation {
 
         Clients() {
             var settings = plan.clients();
-            var pace = new KvClient.Pacing(settings.thinkNanos(), 20, settings.pauseNanos());
+            var pacing = new KvClient.Pacing(settings.thinkNanos(), 20, settings.pauseNanos());
             for (int i = 0; i < settings.kvClients(); i++)
-                clients.add(new KvClient(i, hosts, recorder, liveness, queue, random.split(), settings.mix(), pace));
+                clients.add(new KvClient(i, hosts, recorder, liveness, queue, random.split(), settings.mix(), pacing));
             var leaseContext = LeaseClient.Context.of(
                     hosts,
                     recorder,
@@ -420,7 +420,7 @@ public final class Simulation {
         }
 
         /**
-         * Returns whether all clients are done. Waits forevery call to complete, because calls with an unknown outcome
+         * Returns whether all clients are done. Waits for every call to complete, because calls with an unknown outcome
          * belong in the history.
          */
         boolean isDone(FinalChecks finalChecks) {

@@ -159,7 +159,7 @@ public final class RaftInvariants {
         sentTerms.merge(member, term, Math::max);
     }
 
-    /** Checks a peer message; call forevery message when it is sent. */
+    /** Checks a peer message; call for every message when it is sent. */
     public void onSent(PeerMessage message) {
         if (!(message instanceof PeerMessage.Raft raft)) return;
         switch (raft.message()) {

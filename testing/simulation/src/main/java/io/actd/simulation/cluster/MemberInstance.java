@@ -1,7 +1,7 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.JoinMessage;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.member.Member;
@@ -96,8 +96,9 @@ final class MemberInstance {
     DescribeResponse describe(long memberId, long replacement) {
         var member = opened.getNow(null);
         if (member == null) return bootstrap == null ? JoinMessage.NotReady.INSTANCE : bootstrap.response();
-        if (replacement != 0) process.submit("api", () -> ClusterDirectory.registerDisk(member, memberId, replacement));
-        return ClusterDirectory.response(member, api(), memberId, replacement, 0);
+        if (replacement != 0)
+            process.submit("api", () -> ClusterInfoService.registerDisk(member, memberId, replacement));
+        return ClusterInfoService.response(member, api(), memberId, replacement, 0);
     }
 
     void start() {

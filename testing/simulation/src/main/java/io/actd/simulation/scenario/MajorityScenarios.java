@@ -11,8 +11,9 @@ final class MajorityScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                lastingLeaderFault("deaf-leader", "the leader can send but not receive", Kind.ISOLATE_INBOUND),
-                lastingLeaderFault("mute-leader", "the leader can receive but not send", Kind.ISOLATE_OUTBOUND),
+                lastingLeaderFault(
+                        "leader-cannot-receive", "the leader can send but not receive", Kind.ISOLATE_INBOUND),
+                lastingLeaderFault("leader-cannot-send", "the leader can receive but not send", Kind.ISOLATE_OUTBOUND),
                 lastingLeaderFault("lost-link", "the leader is disconnected from one follower", Kind.DISCONNECT_PAIR),
                 lastingLeaderFault("no-calls", "clients cannot reach the leader", Kind.DROP_CLIENT_CALLS));
     }

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * port (spec operations.md). A member that is still waiting for a quorum responds too, because it may need the
  * requesting process for that quorum.
  *
- * <p>Sender: the {@link ClusterDirectoryClient} of any process that reaches the peer port; requests are rare. The actor
+ * <p>Sender: the {@link ClusterInfoClient} of any process that reaches the peer port; requests are rare. The actor
  * is stateless. It is not restarted after a failure, and later requests then get no response.
  */
-public final class ClusterDirectory {
+public final class ClusterInfoService {
     /** The name of this actor below {@code /system}. */
     public static final String NAME = "actd-members";
 
-    private ClusterDirectory() {}
+    private ClusterInfoService() {}
 
     /**
      * Creates the behavior.

@@ -10,14 +10,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** Queries the {@link ClusterDirectory} of a member at one of its peer URLs. Thread-safe. */
-public final class ClusterDirectoryClient {
+/** Queries the {@link ClusterInfoService} of a member at one of its peer URLs. Thread-safe. */
+public final class ClusterInfoClient {
     private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(10);
 
     private final TcpNetwork network;
 
     /** Creates a client that opens one connection per request on this network. */
-    public ClusterDirectoryClient(TcpNetwork network) {
+    public ClusterInfoClient(TcpNetwork network) {
         this.network = network;
     }
 

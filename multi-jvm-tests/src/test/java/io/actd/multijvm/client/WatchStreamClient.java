@@ -11,15 +11,15 @@ import io.grpc.Channel;
 import java.util.List;
 
 /** A Watch stream with a method for each request. */
-public final class WatchStream implements AutoCloseable {
+public final class WatchStreamClient implements AutoCloseable {
     private final DuplexStream<WatchRequest, WatchResponse> stream;
 
-    private WatchStream(DuplexStream<WatchRequest, WatchResponse> stream) {
+    private WatchStreamClient(DuplexStream<WatchRequest, WatchResponse> stream) {
         this.stream = stream;
     }
 
-    static WatchStream open(Channel channel) {
-        return new WatchStream(DuplexStream.open(channel, WatchGrpc.getWatchMethod()));
+    static WatchStreamClient open(Channel channel) {
+        return new WatchStreamClient(DuplexStream.open(channel, WatchGrpc.getWatchMethod()));
     }
 
     /** The underlying stream. */

@@ -13,7 +13,7 @@ import java.util.List;
  * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
  * if the store no longer has the events; the RPC must then fail.
  */
-public final class StoredResponse {
+public final class DeferredWatchResponse {
     /** The position after the last chunk. */
     public static final int END = RevisionReader.END;
 
@@ -34,7 +34,7 @@ public final class StoredResponse {
     /** The events that belong to one response. */
     record Extent(int firstSub, int lastSub, int events, long fieldBytes) {}
 
-    StoredResponse(RevisionReader reader, WatchSpec spec, WatchResponse head, Extent extent) {
+    DeferredWatchResponse(RevisionReader reader, WatchSpec spec, WatchResponse head, Extent extent) {
         this.reader = reader;
         this.spec = spec;
         this.head = head;
