@@ -105,19 +105,19 @@ final class MemberActors {
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
         this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
-        this.walReader = spawnCritical(WalReader.create(files.wal()), "log-reader", WalReader.dispatcher());
+        this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", WalReader.dispatcher());
         var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies(listener)), "raft-node", Props.empty());
         facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder));
         this.corruptionChecker = context.spawn(
                 Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
-                "corruption-watch",
+                "corruption-checker",
                 CorruptionChecker.dispatcher());
         routes.attach(
                 new PeerMessageRouter.ActorRefs(raftNode, forwarder, receiver, corruptionChecker, peerList::introduce));
         var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk());
         context.spawn(
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
-                "space-watch",
+                "space-monitor",
                 StoreFlusher.dispatcher());
         this.publisher = spawnRestarting(
                 AttributePublisher.create(facade, versions, config, listener::onPublished), "publisher");

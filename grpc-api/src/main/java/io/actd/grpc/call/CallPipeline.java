@@ -82,9 +82,9 @@ public final class CallPipeline {
         try {
             method.counters().recordReceived(request.getSerializedSize());
             metrics.recordClientRequest(false, caller.apiVersion());
-            var checkAdmission = checkAdmission(method, caller);
-            if (checkAdmission == null) method.body().serve(request, call).whenComplete(call::finish);
-            else call.finish(null, new RpcException(checkAdmission));
+            var admissionError = checkAdmission(method, caller);
+            if (admissionError == null) method.body().serve(request, call).whenComplete(call::finish);
+            else call.finish(null, new RpcException(admissionError));
         } catch (RuntimeException | StackOverflowError e) {
             call.finish(null, e);
         }
@@ -100,10 +100,10 @@ public final class CallPipeline {
         var counters = method.counters();
         long startNanos = counters.recordStarted();
         metrics.recordClientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
-        var checkAdmission = checkAdmission(method, caller);
-        if (checkAdmission != null) {
-            counters.recordHandled(checkAdmission.code(), startNanos);
-            throw new RpcException(checkAdmission);
+        var admissionError = checkAdmission(method, caller);
+        if (admissionError != null) {
+            counters.recordHandled(admissionError.code(), startNanos);
+            throw new RpcException(admissionError);
         }
         var audited = audit == null
                 ? null

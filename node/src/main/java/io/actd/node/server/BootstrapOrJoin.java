@@ -297,7 +297,7 @@ final class BootstrapOrJoin {
     // ---- waiting
 
     private void onClusterIdMismatch(String from, long id) {
-        setWaitReason("cluster ID mismatch: " + from + " is of " + MemberIds.hex(id) + ", this member of "
+        setWaitReason("cluster ID mismatch: " + from + " is in cluster " + MemberIds.hex(id) + ", this member in "
                 + MemberIds.hex(bootstrapIdentity.clusterId()));
     }
 

@@ -18,7 +18,7 @@ class ComponentFailureTest {
     Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"lessor", "space-watch", "cluster-view"})
+    @ValueSource(strings = {"lessor", "space-monitor", "cluster-view"})
     void fatalActorError_exitsAndPrintsReason(String actor) throws Exception {
         var stderr = dir.resolve("stderr");
         var peerUrl = "http://127.0.0.1:" + Ports.free();

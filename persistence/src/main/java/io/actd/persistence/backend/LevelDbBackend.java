@@ -106,8 +106,9 @@ public final class LevelDbBackend implements Backend {
         var creator = StorageEngine.of(directory.toFile());
         var engine = requested.or(() -> creator).orElseGet(StorageEngine::platformDefault);
         if (creator.isPresent() && creator.get() != engine) {
-            throw new UncheckedIOException(new IOException("the store in " + directory + " was made by " + creator.get()
-                    + ": start with --backend=" + creator.get().name().toLowerCase(Locale.ROOT)));
+            throw new UncheckedIOException(
+                    new IOException("the store in " + directory + " was created by " + creator.get()
+                            + ": start with --backend=" + creator.get().name().toLowerCase(Locale.ROOT)));
         }
         return open(directory, clock, disk, CLOSE_TIMEOUT, engine, engine::open);
     }
@@ -263,7 +264,7 @@ public final class LevelDbBackend implements Backend {
         db.write(nativeBatch, new WriteOptions().sync(false));
         var unsynced = logs();
         flushMemtable();
-        if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot make a table in " + directory);
+        if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot create a table in " + directory);
     }
 
     /**

@@ -123,7 +123,7 @@ final class LevelDbBackendTest {
                 UncheckedIOException.class,
                 () -> LevelDbBackend.open(
                         directory.resolve("db"), Clock.system(), new SystemDisk(), Optional.of(other)));
-        var text = "was made by " + engine + ": start with --backend="
+        var text = "was created by " + engine + ": start with --backend="
                 + engine.name().toLowerCase(Locale.ROOT);
         assertTrue(failure.toString().contains(text), failure::toString);
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members embedded in an application. */
-class ActdTest {
+class EmbeddedMemberTest {
     private static final String FREE = "http://127.0.0.1:0";
 
     @TempDir
