@@ -1,10 +1,10 @@
 package io.actd.multijvm.differential;
 
 import com.google.protobuf.ByteString;
-import io.actd.testkit.check.KeyRange;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.testkit.check.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
