@@ -230,7 +230,7 @@ final class RocksDbAdapter implements DB {
         }
     }
 
-    /** Positioned before the record that {@link #tryNextEndpoint} returns. */
+    /** Positioned before the record that {@link #next} returns. */
     private final class IteratorAdapter implements DBIterator {
         private final org.rocksdb.ReadOptions read;
         private final RocksIterator iterator;
