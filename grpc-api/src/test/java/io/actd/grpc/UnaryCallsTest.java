@@ -176,15 +176,15 @@ class UnaryCallsTest {
 
     @Test
     void deleteRange_returnsPreviousKeyValues() { // spec D-1, D-2
-        calls.put("d1", "1");
-        calls.put("d2", "2");
+        calls.put("del/1", "1");
+        calls.put("del/2", "2");
         var deleted = calls.delete(DeleteRangeRequest.newBuilder()
-                .setKey(bytes("d"))
-                .setRangeEnd(bytes("e"))
+                .setKey(bytes("del/"))
+                .setRangeEnd(bytes("del0"))
                 .setPrevKv(true)
                 .build());
         assertEquals(2, deleted.getDeleted());
-        assertEquals("d1", deleted.getPrevKvs(0).getKey().toStringUtf8());
+        assertEquals("del/1", deleted.getPrevKvs(0).getKey().toStringUtf8());
     }
 
     @Test

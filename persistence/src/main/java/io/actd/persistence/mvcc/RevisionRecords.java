@@ -76,7 +76,7 @@ public final class RevisionRecords {
     /**
      * Like {@link MvccStore#hashKv}. Holds all keys in memory, but no values.
      *
-     * @param compacted the compacted revision, or -1 if there is none
+     * @param compactedRevision the compacted revision, or -1 if there is none
      */
     public static MvccStore.HashResult hashKv(Source records, long compactedRevision, long atRevision)
             throws IOException {
