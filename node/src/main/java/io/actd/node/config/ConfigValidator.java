@@ -145,11 +145,24 @@ public final class ConfigValidator {
         if (min.equals("TLS1.3") && !settings.list("cipher-suites").isEmpty()) {
             throw new ConfigException("cipher suites cannot be configured when only TLS1.3 is enabled");
         }
-        for (var suite : settings.list("cipher-suites")) {
-            if (CipherSuites.find(suite).isEmpty()) {
+        checkCipherSuites(settings.list("cipher-suites"), max);
+    }
+
+    private static void checkCipherSuites(List<String> suites, String maxVersion) throws ConfigException {
+        for (var suite : suites) {
+            if (!CipherSuites.isKnown(suite))
                 throw new ConfigException("unexpected TLS cipher suite \"" + suite + "\"");
+            if (CipherSuites.find(suite).isEmpty()) {
+                log.atWarn()
+                        .addKeyValue("cipher-suite", suite)
+                        .log("ignoring a cipher suite that this JVM does not support");
             }
         }
+        if (suites.isEmpty() || !CipherSuites.usableWithTls12(suites).isEmpty()) return;
+        var problem = "--cipher-suites names no TLS 1.2 suite that this JVM supports";
+        if (maxVersion.equals("TLS1.2"))
+            throw new ConfigException(problem + ", and --tls-max-version excludes TLS 1.3");
+        log.warn("{}; only TLS 1.3 is enabled", problem);
     }
 
     /** V14. */

@@ -68,14 +68,14 @@ final class SecurityFlags {
     }
 
     private TlsSettings.Protocol protocol() {
-        var min = settings.text("tls-min-version");
+        var named = settings.list("cipher-suites");
+        var suites = CipherSuites.usableWithTls12(named);
+        // The default suites must not replace a list of which none is usable.
+        var min = suites.isEmpty() && !named.isEmpty() ? "TLS1.3" : settings.text("tls-min-version");
         var max = settings.text("tls-max-version");
         var versions = Stream.of("TLS1.2", "TLS1.3")
                 .filter(version -> version.compareTo(min) >= 0 && (max.isEmpty() || version.compareTo(max) <= 0))
                 .map(version -> version.replace("TLS", "TLSv"))
-                .toList();
-        var suites = settings.list("cipher-suites").stream()
-                .flatMap(name -> CipherSuites.find(name).stream())
                 .toList();
         return new TlsSettings.Protocol(versions, suites);
     }

@@ -8,7 +8,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -21,6 +24,13 @@ import org.slf4j.LoggerFactory;
 final class CertificateVerifier extends X509ExtendedTrustManager {
     private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
     private static final long WARN_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The JDK's default limit for a chain. It bounds the signatures that a stranger can have verified. */
+    private static final int MAX_PATH_CANDIDATES = 10;
+
+    private interface PathCheck {
+        void check(X509Certificate[] path) throws CertificateException;
+    }
 
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_INTERVAL_NANOS);
     private final X509ExtendedTrustManager delegate;
@@ -58,6 +68,44 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         }
     }
 
+    /**
+     * The JDK searches for a path only if the names show that the chain is out of order. It rejects a chain with another CA of the same
+     * name, such as the root from before a rotation, so that chain is checked again without the unrelated certificates.
+     */
+    private static void checkPath(X509Certificate[] chain, PathCheck trust) throws CertificateException {
+        try {
+            trust.check(chain);
+        } catch (CertificateException e) {
+            var path = signedPath(chain);
+            if (Arrays.equals(path, chain)) throw e;
+            trust.check(path);
+        }
+    }
+
+    /** Returns the leaf, the certificate that signed it, and so on. */
+    private static X509Certificate[] signedPath(X509Certificate[] chain) {
+        var path = new ArrayList<X509Certificate>();
+        var next = Optional.of(chain[0]);
+        while (next.isPresent()) {
+            path.add(next.get());
+            next = Arrays.stream(chain)
+                    .limit(MAX_PATH_CANDIDATES)
+                    .filter(issuer -> !path.contains(issuer) && isSignedBy(path.getLast(), issuer))
+                    .findFirst();
+        }
+        return path.toArray(X509Certificate[]::new);
+    }
+
+    private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) return false;
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
     private void checkRevocation(X509Certificate[] chain) throws CertificateException {
         if (revoked != null) {
             for (var certificate : chain) {
@@ -84,7 +132,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
             throws CertificateException {
         try {
-            delegate.checkClientTrusted(chain, keyType, engine);
+            checkPath(chain, path -> delegate.checkClientTrusted(path, keyType, engine));
             checkRevocation(chain);
             checkNames(chain[0]);
         } catch (CertificateException e) {
@@ -98,7 +146,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
             throws CertificateException {
         if (settings.selfSigned()) return; // encryption only (spec OP-116)
         try {
-            delegate.checkServerTrusted(chain, keyType, engine);
+            checkPath(chain, path -> delegate.checkServerTrusted(path, keyType, engine));
             checkRevocation(chain);
         } catch (CertificateException e) {
             warn(chain, e);

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Detects changes to files without reading them. Follows symbolic links, which mounted Kubernetes secrets use. */
 record FileStamp(List<String> files) {
+    /** Differs from the stamp of any file. */
+    static final FileStamp OUTDATED = new FileStamp(List.of());
+
     static FileStamp of(List<Path> paths) {
         var stamps = new ArrayList<String>();
         for (var path : paths) {

@@ -13,14 +13,18 @@ import javax.net.ssl.KeyManagerFactory;
 /**
  * A private key and its certificate.
  *
- * @param chain the leaf certificate first, then any CA certificates
+ * @param chain the leaf certificate first, then any other certificates in any order
  */
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
+    /** Unlike PKCS12, the default, this type of key store accepts certificates that are not a strict chain. */
+    static final String KEY_STORE_TYPE = "JKS";
+
     private static final char[] NO_PASSWORD = {};
 
     /** Reads both files, and checks that the key matches the certificate and that the certificate has not expired. */
     static KeyMaterial read(TlsSettings.KeyFiles files) throws TlsException {
-        var chain = PemFiles.certificates(files.certificate());
+        var chain =
+                PemFiles.certificates(files.certificate()).stream().distinct().toList();
         var key = PemFiles.privateKey(files.key());
         var own = chain.getFirst();
         if (!isMatchingPair(key, own)) {
@@ -60,7 +64,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
 
     KeyManager[] managers() throws GeneralSecurityException {
         try {
-            var store = KeyStore.getInstance("PKCS12");
+            var store = KeyStore.getInstance(KEY_STORE_TYPE);
             store.load(null, NO_PASSWORD);
             store.setKeyEntry("member", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
             var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

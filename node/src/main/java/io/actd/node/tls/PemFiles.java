@@ -25,6 +25,7 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.util.encoders.DecoderException;
 
 /** Reads certificates, keys and CRLs as {@code openssl}, cert-manager and {@code cfssl} write them. */
 final class PemFiles {
@@ -101,9 +102,15 @@ final class PemFiles {
 
     private static List<Object> objects(Path file) throws TlsException {
         var objects = new ArrayList<>();
-        try (var parser = new PEMParser(new StringReader(new String(read(file), StandardCharsets.US_ASCII)))) {
+        var text = new String(read(file), StandardCharsets.US_ASCII);
+        // The parser reports any other truncated block, but skips an incomplete first line.
+        var lastLine = text.substring(text.lastIndexOf('\n') + 1);
+        if (!lastLine.isEmpty() && "-----BEGIN CERTIFICATE-----".startsWith(lastLine)) {
+            throw new TlsException(file + ": malformed PEM file: the last block is incomplete");
+        }
+        try (var parser = new PEMParser(new StringReader(text))) {
             for (var object = parser.readObject(); object != null; object = parser.readObject()) objects.add(object);
-        } catch (IOException e) {
+        } catch (IOException | DecoderException e) {
             throw new TlsException(file + ": malformed PEM file: " + e.getMessage(), e);
         }
         return objects;

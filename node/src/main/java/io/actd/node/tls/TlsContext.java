@@ -32,9 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the {@link SSLEngine} for each new connection. A changed certificate, key or CRL is reloaded for the next
- * connection (spec OP-111). While a new file is invalid, the old one stays in use and a warning is repeated. CA
- * certificates are read only once.
+ * Creates the {@link SSLEngine} for each new connection. A changed certificate, key, CA file or CRL is reloaded for
+ * the next connection (spec OP-111). While a new file is invalid, the old one stays in use and a warning is repeated.
  *
  * <p>Thread-safe.
  */
@@ -52,13 +51,15 @@ public final class TlsContext {
             FileStamp stamp,
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
+            List<X509Certificate> trustedCa,
             @Nullable X509CRL revoked,
             SSLContext serverContext,
             Supplier<SslContext> clientPorts,
             SSLContext clientContext) {
         /** Returns a copy with an outdated stamp, so that the files are reloaded later. */
-        Loaded withStamp(FileStamp old) {
-            return new Loaded(old, own, outgoing, revoked, serverContext, clientPorts, clientContext);
+        Loaded outdated() {
+            return new Loaded(
+                    FileStamp.OUTDATED, own, outgoing, trustedCa, revoked, serverContext, clientPorts, clientContext);
         }
     }
 
@@ -68,7 +69,6 @@ public final class TlsContext {
     }
 
     private final TlsSettings settings;
-    private final List<X509Certificate> trustedCa;
     private final List<Path> watched;
     private volatile Loaded loaded;
     private @Nullable FileStamp rejectedStamp;
@@ -76,17 +76,19 @@ public final class TlsContext {
 
     private TlsContext(TlsSettings settings) throws TlsException {
         this.settings = settings;
-        this.trustedCa = settings.trust().trustedCa().isPresent()
-                ? PemFiles.certificates(settings.trust().trustedCa().get())
-                : List.of();
         this.watched = Stream.concat(
                         Stream.of(settings.certificate(), settings.outgoing())
                                 .flatMap(Optional::stream)
                                 .flatMap(files -> Stream.of(files.certificate(), files.key())),
-                        settings.trust().crl().stream())
+                        Stream.of(settings.trust().trustedCa(), settings.trust().crl())
+                                .flatMap(Optional::stream))
                 .toList();
-        this.loaded =
-                load(FileStamp.of(watched), keys(settings.certificate()), keys(settings.outgoing()), revocations());
+        this.loaded = load(
+                FileStamp.of(watched),
+                keys(settings.certificate()),
+                keys(settings.outgoing()),
+                trustedCa(),
+                revocations());
     }
 
     /**
@@ -102,6 +104,11 @@ public final class TlsContext {
         return files.isPresent() ? KeyMaterial.read(files.get()) : null;
     }
 
+    private List<X509Certificate> trustedCa() throws TlsException {
+        var file = settings.trust().trustedCa();
+        return file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
+    }
+
     private @Nullable X509CRL revocations() throws TlsException {
         return settings.trust().crl().isPresent()
                 ? PemFiles.revocations(settings.trust().crl().get())
@@ -109,7 +116,11 @@ public final class TlsContext {
     }
 
     private Loaded load(
-            FileStamp stamp, @Nullable KeyMaterial own, @Nullable KeyMaterial outgoing, @Nullable X509CRL revoked)
+            FileStamp stamp,
+            @Nullable KeyMaterial own,
+            @Nullable KeyMaterial outgoing,
+            List<X509Certificate> trustedCa,
+            @Nullable X509CRL revoked)
             throws TlsException {
         try {
             var trust = new TrustManager[] {CertificateVerifier.of(settings, trustedCa, revoked)};
@@ -120,21 +131,24 @@ public final class TlsContext {
                     stamp,
                     own,
                     outgoing,
+                    trustedCa,
                     revoked,
                     serverContext,
-                    Suppliers.memoize(() -> nettyContext(own, trust[0], serverContext)),
+                    Suppliers.memoize(() -> nettyContext(own, trustedCa, trust[0], serverContext)),
                     clientContext);
         } catch (GeneralSecurityException e) {
             throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
 
-    private SslContext nettyContext(@Nullable KeyMaterial keys, TrustManager trust, SSLContext jdk) {
+    private SslContext nettyContext(
+            @Nullable KeyMaterial keys, List<X509Certificate> trustedCa, TrustManager trust, SSLContext jdk) {
         var protocol = settings.protocol();
         var clientAuth = requiresClientCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
-        if (keys != null && isSupportedByOpenSsl(keys)) {
+        if (keys != null && isSupportedByOpenSsl(keys, trustedCa)) {
             try {
                 return SslContextBuilder.forServer(keys.key(), keys.chain())
+                        .keyStoreType(KeyMaterial.KEY_STORE_TYPE)
                         .sslProvider(SslProvider.OPENSSL)
                         .trustManager(trust)
                         .clientAuth(clientAuth)
@@ -164,7 +178,7 @@ public final class TlsContext {
      * Netty's BoringSSL needs a fraction of the JDK's CPU time for a handshake, but supports fewer keys and cipher
      * suites.
      */
-    private boolean isSupportedByOpenSsl(KeyMaterial keys) {
+    private boolean isSupportedByOpenSsl(KeyMaterial keys, List<X509Certificate> trustedCa) {
         return OpenSsl.isAvailable()
                 && settings.protocol().cipherSuites().stream().allMatch(OpenSsl::isCipherSuiteAvailable)
                 && Stream.concat(keys.chain().stream(), trustedCa.stream())
@@ -183,7 +197,7 @@ public final class TlsContext {
 
     /**
      * Reloads changed files. A new context has no cached sessions, so no session outlives the revocation of its
-     * certificate.
+     * certificate or the removal of its CA.
      */
     private Loaded current() {
         var stamp = FileStamp.of(watched);
@@ -203,8 +217,9 @@ public final class TlsContext {
                     stamp,
                     loadOrKeep(() -> keys(settings.certificate()), before.own(), errors),
                     loadOrKeep(() -> keys(settings.outgoing()), before.outgoing(), errors),
+                    Objects.requireNonNull(loadOrKeep(this::trustedCa, before.trustedCa(), errors)),
                     loadOrKeep(this::revocations, before.revoked(), errors));
-            loaded = errors.isEmpty() ? next : next.withStamp(before.stamp());
+            loaded = errors.isEmpty() ? next : next.outdated();
         } catch (TlsException e) {
             errors.add(String.valueOf(e.getMessage()));
         }

@@ -11,6 +11,7 @@ import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
+import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.state.MemberIds;
 import java.time.Duration;
 import java.util.List;
@@ -86,6 +87,8 @@ class ConfigValidatorTest {
                 "--auth-token=jwt,key=a|--auth-token: expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key=a\" is unknown or repeated",
                 // TLS
                 "--cipher-suites=foo|unexpected TLS cipher suite \"foo\"",
+                "--cipher-suites=TLS_RSA_WITH_AES_128_GCM_SHA265|unexpected TLS cipher suite \"TLS_RSA_WITH_AES_128_GCM_SHA265\"",
+                "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA --tls-max-version=TLS1.2|--cipher-suites names no TLS 1.2 suite that this JVM supports, and --tls-max-version excludes TLS 1.3",
                 "--cert-file=x|KeyFile and CertFile must both be present[key: , cert: x]",
                 "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b|--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive",
                 "--listen-peer-urls=https://127.0.0.1:1|cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented",
@@ -114,6 +117,21 @@ class ConfigValidatorTest {
                 text,
                 assertThrows(ConfigException.class, () -> LogSettings.from(settings(args)))
                         .getMessage());
+    }
+
+    @Test // OP-117
+    void cipherSuiteThatTheJvmLacks_isLeftOut() throws Exception {
+        var usable = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
+        var config = config("--cipher-suites=TLS_RSA_WITH_3DES_EDE_CBC_SHA," + usable + ",TLS_AES_128_GCM_SHA256");
+        assertEquals(
+                new TlsSettings.Protocol(List.of("TLSv1.2", "TLSv1.3"), List.of(usable)),
+                config.security().clients().protocol());
+    }
+
+    @Test
+    void noUsableCipherSuite_disablesTls12() throws Exception {
+        var config = config("--cipher-suites=TLS_RSA_WITH_RC4_128_SHA");
+        assertEquals(List.of("TLSv1.3"), config.security().peers().protocol().versions());
     }
 
     @Test // OP-122

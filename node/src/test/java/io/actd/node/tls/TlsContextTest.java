@@ -50,11 +50,15 @@ class TlsContextTest {
     }
 
     private TlsSettings settings(String name) {
+        return settings(name, "ca.crt");
+    }
+
+    private TlsSettings settings(String name, String trustedCa) {
         return new TlsSettings(
                 files(name),
                 Optional.empty(),
                 new TlsSettings.Trust(
-                        Optional.of(directory.resolve("ca.crt")), false, Optional.empty(), List.of(), List.of()),
+                        Optional.of(directory.resolve(trustedCa)), false, Optional.empty(), List.of(), List.of()),
                 false,
                 ANY);
     }
@@ -184,6 +188,93 @@ class TlsContextTest {
             assertEquals(
                     "alice", CommonName.of((X509Certificate) engine.getSession().getPeerCertificates()[0]));
         }
+    }
+
+    /** The first value is the size of the key: BoringSSL serves the client port for 256 bits, the JDK for 521. */
+    @ParameterizedTest
+    @CsvSource({
+        "256, leaf sub ca other",
+        "256, leaf leaf sub sub",
+        "256, leaf ca sub",
+        "256, leaf sub namesake",
+        "256, leaf sub namesake ca",
+        "521, leaf other ca sub leaf"
+    })
+    void certificateFileThatIsNoStrictChain_worksOnBothSidesOfBothPorts(int bits, String content) throws Exception {
+        ca.intermediate("sub.crt")
+                .issue("leaf", "leaf", Duration.ofDays(1), TestCa.keys("EC", bits), true, "127.0.0.1");
+        new TestCa(directory, "other.crt");
+        var elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
+        new TestCa(elsewhere, "ca.crt");
+        Files.move(elsewhere.resolve("ca.crt"), directory.resolve("namesake.crt"));
+        write("leaf.crt", pem(content.split(" ")));
+        var context = TlsContext.open(settings("leaf"));
+        assertEquals(bits == 256, context.clientPort() instanceof OpenSslContext);
+        handshake(context.client("127.0.0.1", 1), context.server());
+        handshake(context.client("127.0.0.1", 1), clientPort(context));
+    }
+
+    @Test
+    void untrustedLeafFollowedByTrustedCertificates_isRejected() throws Exception {
+        new TestCa(directory, "other.crt").issue("stranger", "alice", "127.0.0.1");
+        write("stranger.crt", pem("stranger", "client", "ca", "other"));
+        assertRejected(TlsContext.open(settings("stranger")), TlsContext.open(settings("server")));
+    }
+
+    @Test
+    void caFileChanged_appliesToTheNextConnectionInBothDirections() throws Exception {
+        var member = TlsContext.open(settings("server"));
+        new TestCa(directory, "next.crt").issue("renewed", "renewed", "127.0.0.1");
+        write("both.crt", pem("ca", "next"));
+        var old = TlsContext.open(settings("server", "both.crt"));
+        var renewed = TlsContext.open(settings("renewed", "both.crt"));
+        assertRejected(renewed, member);
+        write("ca.crt", pem("both"));
+        assertAccepted(renewed, member);
+        assertAccepted(old, member);
+        write("ca.crt", pem("next"));
+        assertRejected(old, member); // although it has a session to resume
+        assertAccepted(renewed, member);
+    }
+
+    @Test
+    void caFileBrokenOrHalfWritten_keepsTheLastGoodOne() throws Exception {
+        new TestCa(directory, "next.crt");
+        write("good.crt", pem("ca"));
+        var member = TlsContext.open(settings("server"));
+        var other = TlsContext.open(settings("server", "good.crt"));
+        var next = pem("next");
+        var good = pem("good");
+        for (var broken : List.of(
+                "", next + good.substring(0, 8), next + good.substring(0, 200), next + good.replace("MII", "*"))) {
+            write("ca.crt", broken);
+            assertAccepted(other, member);
+        }
+        Files.delete(directory.resolve("ca.crt"));
+        assertAccepted(other, member);
+    }
+
+    private static void assertAccepted(TlsContext other, TlsContext member) throws Exception {
+        handshake(other.client("127.0.0.1", 1), clientPort(member));
+        handshake(other.client("127.0.0.1", 2), member.server());
+        handshake(member.client("127.0.0.1", 3), other.server());
+    }
+
+    private static void assertRejected(TlsContext other, TlsContext member) {
+        assertThrows(SSLException.class, () -> handshake(other.client("127.0.0.1", 1), clientPort(member)));
+        assertThrows(SSLException.class, () -> handshake(other.client("127.0.0.1", 2), member.server()));
+        assertThrows(SSLException.class, () -> handshake(member.client("127.0.0.1", 3), other.server()));
+    }
+
+    private String pem(String... certificates) throws Exception {
+        var text = new StringBuilder();
+        for (var name : certificates) text.append(Files.readString(directory.resolve(name + ".crt")));
+        return text.toString();
+    }
+
+    private void write(String file, String content) throws Exception {
+        Files.writeString(directory.resolve("new"), content);
+        replace("new", file);
     }
 
     @Test

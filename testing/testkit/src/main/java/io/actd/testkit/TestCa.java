@@ -48,11 +48,21 @@ public final class TestCa {
      * @param certificate the name of that file, e.g. {@code ca.crt}
      */
     public TestCa(Path directory, String certificate) {
+        this(directory, new X500Name("CN=" + certificate));
+        write(certificate, certificate(name, keys, Duration.ofDays(1), List.of(), true));
+    }
+
+    private TestCa(Path directory, X500Name name) {
         this.directory = directory;
-        this.name = new X500Name("CN=" + certificate);
+        this.name = name;
         this.keys = keys("EC", 256);
-        var validity = Duration.ofDays(1);
-        write(certificate, certificate(name, keys, validity, List.of(), true));
+    }
+
+    /** Creates a CA that this one has signed, and writes its certificate to the file of that name. */
+    public TestCa intermediate(String certificate) {
+        var ca = new TestCa(directory, new X500Name("CN=" + certificate));
+        write(certificate, certificate(ca.name, ca.keys, Duration.ofDays(1), List.of(), true));
+        return ca;
     }
 
     /** Issues an EC certificate for that common name and those hosts, valid for a day. */
