@@ -108,7 +108,7 @@ class LostDiskIT {
         restoreImage(image, m3);
         m3.relaunch();
         assertCaughtUp(m3, 100);
-        m3.log().await("put back to an earlier state", TIMEOUT);
+        m3.log().await("rolled back to an earlier state", TIMEOUT);
     }
 
     /** A volume is missing at the start of its member and is attached again later. */

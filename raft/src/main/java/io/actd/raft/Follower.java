@@ -113,7 +113,7 @@ final class Follower implements Role {
     private void checkNoRollback(long acknowledgedIndex) {
         long lastIndex = state.log().lastIndex();
         if (acknowledgedIndex > lastIndex) {
-            throw new LogRollbackException("this disk was put back to an earlier state: its log ends at entry "
+            throw new LogRollbackException("this disk was rolled back to an earlier state: its log ends at entry "
                     + lastIndex + ", but this member has acknowledged entry " + acknowledgedIndex);
         }
     }

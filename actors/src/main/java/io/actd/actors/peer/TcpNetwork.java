@@ -193,7 +193,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                                 ReachabilityMonitor.create(
                                         self.memberId(), seen -> reachability = seen, listener, metrics),
                                 environment.failpoints()),
-                        "cluster-view")
+                        "reachability-monitor")
                 : system.ignoreRef();
         var hello = Hello.newBuilder()
                 .setHistoryId(self.clusterId())

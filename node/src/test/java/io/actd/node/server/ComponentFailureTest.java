@@ -18,7 +18,7 @@ class ComponentFailureTest {
     Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"lessor", "space-monitor", "cluster-view"})
+    @ValueSource(strings = {"lessor", "space-monitor", "reachability-monitor"})
     void fatalActorError_exitsAndPrintsReason(String actor) throws Exception {
         var stderr = dir.resolve("stderr");
         var peerUrl = "http://127.0.0.1:" + Ports.free();
@@ -46,7 +46,7 @@ class ComponentFailureTest {
             assertTrue(process.waitFor(5, TimeUnit.MINUTES), "the process is still running");
             assertEquals(1, process.exitValue());
             var text = Files.readString(stderr);
-            assertTrue(text.contains("actd: " + actor + " ended: failpoint actor-" + actor + " reached\n"), text);
+            assertTrue(text.contains("actd: " + actor + ": failpoint actor-" + actor + " reached\n"), text);
         } finally {
             process.destroyForcibly();
         }
