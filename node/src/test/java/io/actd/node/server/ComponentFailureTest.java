@@ -46,7 +46,9 @@ class ComponentFailureTest {
             assertTrue(process.waitFor(5, TimeUnit.MINUTES), "the process is still running");
             assertEquals(1, process.exitValue());
             var text = Files.readString(stderr);
-            assertTrue(text.contains("actd: " + actor + ": failpoint actor-" + actor + " reached\n"), text);
+            assertTrue(
+                    text.contains("actd: actor " + actor + " terminated: failpoint actor-" + actor + " reached\n"),
+                    text);
         } finally {
             process.destroyForcibly();
         }
