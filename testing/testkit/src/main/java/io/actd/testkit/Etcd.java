@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Assumptions;
  * never used.
  */
 public final class Etcd {
-    /** Relative to a module's directory, in which its tests run. */
-    private static final Path DIRECTORY = Path.of("../../target/etcd-3.7.1");
-
     private Etcd() {}
 
     /** The absolute path of {@code etcd}, {@code etcdctl} or {@code etcdutl}. Skips the calling test if it is not built. */
     public static String binary(String name) {
-        var binary = DIRECTORY.resolve(name).toAbsolutePath().normalize();
+        // Tests run in their module's directory, which is one or two levels below the root.
+        var root = Path.of(Files.exists(Path.of("../bin/actd")) ? ".." : "../..");
+        var binary =
+                root.resolve("target/etcd-3.7.1").resolve(name).toAbsolutePath().normalize();
         Assumptions.assumeTrue(
                 Files.isExecutable(binary), "etcd is not built: install Go and run testing/bench/get-etcd");
         return binary.toString();
