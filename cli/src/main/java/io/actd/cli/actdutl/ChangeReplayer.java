@@ -9,6 +9,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.state.EtcdRecords;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.WatchResponse;

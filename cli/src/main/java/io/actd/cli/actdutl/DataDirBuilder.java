@@ -6,21 +6,15 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.wal.Wal;
-import io.actd.persistence.wal.WalBatch;
-import io.actd.persistence.wal.WalMetadata;
-import io.actd.persistence.wal.WalOptions;
-import io.actd.persistence.wal.WalRecovery;
-import io.actd.raft.Entry;
-import io.actd.raft.HardState;
+import io.actd.persistence.restore.StoreBuilder;
+import io.actd.persistence.restore.WalTail;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,27 +69,14 @@ final class DataDirBuilder implements AutoCloseable {
         return tempDir.resolve("member").resolve("snap");
     }
 
+    /** Creates an empty actd store in {@link #snapDir}. */
+    StoreBuilder newStore() throws IOException {
+        return new StoreBuilder(ENVIRONMENT, snapDir(), Optional.empty());
+    }
+
     /** Records the members for which the directory is restored. */
     void markRestored(MarkerFile.Members members) {
         MarkerFile.RESTORED.write(ENVIRONMENT, tempDir, members);
-    }
-
-    /**
-     * The WAL entries that the store has not applied.
-     *
-     * @param hardState its commit index may be lower than the applied index
-     */
-    record WalTail(WalMetadata owner, HardState hardState, List<Entry> entries) {
-        /** Returns the entries of {@code log} after the applied index. */
-        static WalTail after(long appliedIndex, WalRecovery log) {
-            long from = appliedIndex - log.snapshot().index();
-            if (from < 0 || appliedIndex > log.lastIndex()) {
-                throw CommandException.error("the store ends at entry " + appliedIndex + " and the log goes from entry "
-                        + (log.snapshot().index() + 1) + " to " + log.lastIndex() + ": they do not match");
-            }
-            var rest = log.entries().subList((int) from, log.entries().size());
-            return new WalTail(log.metadata(), log.hardState(), rest);
-        }
     }
 
     /**
@@ -107,23 +88,7 @@ final class DataDirBuilder implements AutoCloseable {
     void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation) throws IOException {
         var disk = ENVIRONMENT.disk();
         var newWal = walDir == null ? tempDir.resolve("member").resolve("wal") : tempPath(walDir);
-        var identity = incarnation == null
-                ? null
-                : DiskIdentity.of(ENVIRONMENT, newWal).withIncarnation(incarnation, ENVIRONMENT, newWal);
-        try (var wal = Wal.create(ENVIRONMENT, newWal, log.owner(), WalOptions.DEFAULTS)) {
-            var before = log.hardState();
-            long term = Math.max(before.currentTerm(), snapshotMetadata.term());
-            wal.append(new WalBatch(
-                    List.of(),
-                    new HardState(term, before.votedFor(), snapshotMetadata.index()),
-                    snapshotMetadata,
-                    true));
-            long commit = Math.max(before.commitIndex(), snapshotMetadata.index());
-            if (!log.entries().isEmpty()) {
-                wal.append(new WalBatch(log.entries(), new HardState(term, before.votedFor(), commit), null, true));
-            }
-        }
-        if (identity != null) identity.withLog(log.owner().clusterId(), ENVIRONMENT, newWal);
+        log.writeTo(ENVIRONMENT, newWal, snapshotMetadata, incarnation);
         disk.syncDirectory(snapDir());
         disk.syncDirectory(tempDir.resolve("member"));
         disk.syncDirectory(tempDir);

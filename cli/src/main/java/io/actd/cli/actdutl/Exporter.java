@@ -3,6 +3,7 @@ package io.actd.cli.actdutl;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Backend;
+import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.snapshot.BoltSnapshot;
 import io.actd.persistence.state.ConfChanges;
 import io.actd.persistence.state.ConsistentIndexReader;
@@ -28,7 +29,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
             var log = member.readWal();
             try (var backend = member.open(log)) {
                 var snapshotMetadata = snapshotMetadata(backend);
-                var rest = DataDirBuilder.WalTail.after(snapshotMetadata.index(), log);
+                var rest = WalTail.after(snapshotMetadata.index(), log);
                 for (var entry : rest.entries()) requireKnownToEtcd(entry);
                 write(backend, created.snapDir().resolve("db"));
                 created.finish(snapshotMetadata, rest, null);

@@ -2,6 +2,7 @@ package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
@@ -32,7 +33,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
         try (var created = DataDirBuilder.begin(target, null)) {
             SnapshotMetadata snapshotMetadata;
             try (var etcd = StoreFile.open(store(readWal(wal)));
-                    var store = new StoreBuilder(created.snapDir())) {
+                    var store = created.newStore()) {
                 etcd.read("importing", store::put);
                 snapshotMetadata = store.finish();
                 if (!etcd.file().isUnchanged()) throw modifiedDuringImport();
@@ -40,7 +41,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
             // If etcd is running, its WAL may have grown since the first read, which is harmless.
             var log = readWal(wal);
             if (log.snapshot().index() > snapshotMetadata.index()) throw modifiedDuringImport();
-            created.finish(snapshotMetadata, DataDirBuilder.WalTail.after(snapshotMetadata.index(), log), null);
+            created.finish(snapshotMetadata, WalTail.after(snapshotMetadata.index(), log), null);
             return snapshotMetadata.index();
         }
     }

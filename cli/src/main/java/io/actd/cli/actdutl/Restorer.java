@@ -3,6 +3,8 @@ package io.actd.cli.actdutl;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.restore.StoreBuilder;
+import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.state.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.raft.HardState;
@@ -59,7 +61,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     private long writeTo(DataDirBuilder target, Future<byte[]> checked) throws IOException {
         var revision = new long[] {1};
         try (var snapshot = StoreFile.open(file);
-                var store = new StoreBuilder(target.snapDir())) {
+                var store = target.newStore()) {
             snapshot.read("restoring", (bucket, key, value) -> {
                 revision[0] = Math.max(revision[0], revision(bucket, key, value));
                 if (!isOld(bucket, key)) store.put(bucket, key, value);
@@ -72,8 +74,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
             addInitialMembers(store);
             var snapshotMetadata = store.finish();
             var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
-            var log = new DataDirBuilder.WalTail(
-                    owner, new HardState(InitialMembers.TERM, 0, snapshotMetadata.index()), List.of());
+            var log = new WalTail(owner, new HardState(InitialMembers.TERM, 0, snapshotMetadata.index()), List.of());
             store.close();
             target.markRestored(initialMembers.marker());
             target.finish(snapshotMetadata, log, incarnation(result(checked), revision[0]));

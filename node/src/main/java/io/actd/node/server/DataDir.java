@@ -32,7 +32,8 @@ final class DataDir {
     /** The suffix under which the files of a replaced disk are kept. */
     private static final String REPLACED = ".replaced";
 
-    private static final List<String> KNOWN = List.of("member", "member" + REPLACED, "fixtures", "lost+found");
+    private static final List<String> KNOWN =
+            List.of("member", "member" + REPLACED, "member" + EtcdDataDirConverter.ORIGINAL, "fixtures", "lost+found");
 
     /** The real paths of the data directories that members of this process use. */
     private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
@@ -87,10 +88,6 @@ final class DataDir {
         if (Files.isDirectory(dataDir.resolve("proxy"))) {
             throw new StartupException("data directory \"" + dataDir + "\" holds a \"proxy\" directory: "
                     + "it belonged to a v2 proxy, which is no longer supported");
-        }
-        if (Files.isRegularFile(dataDir.resolve("member/snap/db"))) {
-            throw new StartupException("data directory \"" + dataDir + "\" belongs to etcd: actdutl import \"" + dataDir
-                    + "\" --data-dir NEW converts it for actd");
         }
         try (var names = Files.list(dataDir)) {
             for (var name : names.map(p -> p.getFileName().toString()).sorted().toList()) {

@@ -5,11 +5,14 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
 import io.actd.node.flag.ConfigException;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +63,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), shutdownThread);
+        new EtcdDataDirConverter(given, conversionEnvironment()).convertIfNeeded();
         Optional<WalMetadata> wal =
                 rejoin ? Optional.empty() : DataDir.readWalMetadata(new SystemDisk(), given.walDir());
         if (wal.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
@@ -73,6 +77,11 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var node = new Node(config, security, failpoints, host, shutdownThread);
         node.startUp(mode, () -> launch(given));
         return node;
+    }
+
+    private Environment conversionEnvironment() {
+        var budgets = MemoryBudgets.ofHeap(Runtime.getRuntime().maxMemory());
+        return new Environment(host.clock(), new SystemDisk(), new SplittableRandom(), failpoints, budgets);
     }
 
     private static Optional<MarkerFile.Members> supersededMarker(NodeConfig config) {

@@ -11,10 +11,6 @@ public interface BackendFactory {
     /** Opens production backends, and detects or chooses the storage engine. */
     BackendFactory NATIVE = of(Optional.empty());
 
-    /** Like {@link #NATIVE}, for a tool that bulk-loads a new store and does not share the disk. */
-    BackendFactory BULK_LOAD =
-            (directory, environment) -> SplitBackend.open(directory, environment, Optional.empty(), true);
-
     /**
      * Returns a factory of production backends.
      *
@@ -22,6 +18,11 @@ public interface BackendFactory {
      */
     static BackendFactory of(Optional<StorageEngine> engine) {
         return (directory, environment) -> SplitBackend.open(directory, environment, engine, false);
+    }
+
+    /** Like {@link #of}, for a caller that bulk-loads a new store and does not share the disk. */
+    static BackendFactory forBulkLoad(Optional<StorageEngine> engine) {
+        return (directory, environment) -> SplitBackend.open(directory, environment, engine, true);
     }
 
     /**

@@ -1,19 +1,22 @@
-package io.actd.cli.actdutl;
+package io.actd.persistence.restore;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Fills a new actd store record by record. The applied index is written last, and synced together with all earlier
  * records.
  */
-final class StoreBuilder implements AutoCloseable {
+public final class StoreBuilder implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Backend backend;
@@ -21,14 +24,19 @@ final class StoreBuilder implements AutoCloseable {
     private WriteBatch batch = new WriteBatch();
     private long batchBytes;
 
-    /** @param snapDir an existing directory */
-    StoreBuilder(Path snapDir) throws IOException {
+    /**
+     * Creates the store in a member's {@code snap} directory. Blocking I/O.
+     *
+     * @param engine empty for the platform's default
+     */
+    public StoreBuilder(Environment environment, Path snapDir, Optional<StorageEngine> engine) throws IOException {
         var directory = snapDir.resolve("db");
-        DataDirBuilder.ENVIRONMENT.disk().createDirectories(directory);
-        this.backend = BackendFactory.BULK_LOAD.open(directory, DataDirBuilder.ENVIRONMENT);
+        environment.disk().createDirectories(directory);
+        this.backend = BackendFactory.forBulkLoad(engine).open(directory, environment);
     }
 
-    void put(Bucket bucket, byte[] key, byte[] value) {
+    /** Adds a record in etcd's format. */
+    public void put(Bucket bucket, byte[] key, byte[] value) {
         if (ConsistentIndexReader.isIndex(bucket, key)) {
             completion.put(bucket, key, value);
             return;
@@ -39,7 +47,7 @@ final class StoreBuilder implements AutoCloseable {
     }
 
     /** Writes the pending batch, and returns the backend for direct access. */
-    Backend flush() {
+    public Backend flush() {
         if (!batch.isEmpty()) backend.write(batch, false);
         batch = new WriteBatch();
         batchBytes = 0;
@@ -47,7 +55,7 @@ final class StoreBuilder implements AutoCloseable {
     }
 
     /** Makes the store durable, and returns the last entry that it has applied. */
-    SnapshotMetadata finish() {
+    public SnapshotMetadata finish() {
         var store = flush();
         store.write(completion, true);
         try (var view = store.view()) {

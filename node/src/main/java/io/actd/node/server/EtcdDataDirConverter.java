@@ -1,0 +1,159 @@
+package io.actd.node.server;
+
+import com.google.common.hash.Hashing;
+import io.actd.node.config.NodeConfig;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.bbolt.BoltFile;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.restore.StoreBuilder;
+import io.actd.persistence.restore.WalTail;
+import io.actd.persistence.wal.CorruptWalException;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalRecovery;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Converts a data directory that {@code etcdutl snapshot restore} has created, and keeps etcd's files unmodified. It
+ * rejects a directory on which etcd has run, because that member's peers may still run etcd.
+ *
+ * <p>The data directory may be a mount point, so only its contents are renamed:
+ *
+ * <ol>
+ *   <li>The new files are built in {@code member.part}, which is renamed to {@code member.new} once it is durable.
+ *   <li>{@code member} is renamed to {@code member.etcd}. After a crash before this step the next start begins again;
+ *       after it, the next start continues.
+ *   <li>A WAL directory outside {@code member} is replaced likewise, and {@code member.new} is renamed to {@code member}.
+ * </ol>
+ */
+final class EtcdDataDirConverter {
+    private static final Logger log = LoggerFactory.getLogger(EtcdDataDirConverter.class);
+
+    /** The suffix under which etcd's files are kept. */
+    static final String ORIGINAL = ".etcd";
+
+    private static final String INCOMPLETE = ".part";
+    private static final String COMPLETE = ".new";
+
+    private final NodeConfig config;
+    private final Environment environment;
+    private final Disk disk;
+    private final Path member;
+    private final Path walDir;
+
+    EtcdDataDirConverter(NodeConfig config, Environment environment) {
+        this.config = config;
+        this.environment = environment;
+        this.disk = environment.disk();
+        this.member = config.dataDir().toAbsolutePath().normalize().resolve("member");
+        this.walDir = config.walDir().toAbsolutePath().normalize();
+    }
+
+    /** Converts the directory if it is etcd's, or finishes an interrupted conversion. Blocking I/O. */
+    void convertIfNeeded() throws StartupException {
+        try {
+            if (Files.isRegularFile(member.resolve("snap/db"))) convert();
+            else if (!disk.exists(member) && disk.exists(sibling(member, COMPLETE))) install();
+        } catch (IOException | UncheckedIOException | CorruptWalException e) {
+            throw new StartupException(
+                    "cannot convert etcd's data directory \"" + config.dataDir() + "\": " + StartupException.reason(e),
+                    e);
+        }
+    }
+
+    private void convert() throws IOException, StartupException {
+        var wal = Wal.exists(disk, walDir) ? Wal.read(disk, walDir) : null;
+        if (wal == null || !isUnusedRestore(wal)) {
+            throw new StartupException("data directory \"" + config.dataDir() + "\" belongs to etcd: actdutl import \""
+                    + config.dataDir() + "\" --data-dir NEW converts it for actd");
+        }
+        // A restored WAL has one segment. etcd and actd lock it while they use the directory.
+        var segment = walDir.resolve(disk.list(walDir).stream()
+                .filter(name -> name.endsWith(".wal"))
+                .findFirst()
+                .orElseThrow());
+        try (var lock = disk.open(segment)) {
+            if (!lock.tryLock()) throw new IOException(segment + " is locked by another process");
+            log.atInfo()
+                    .addKeyValue("data-dir", config.dataDir())
+                    .log("converting a data directory restored by etcdutl");
+            build(wal);
+            environment.failpoints().hit("convert-before-original-renamed");
+            keepOriginal(member);
+            install();
+        }
+    }
+
+    /** A restore ends the log with a snapshot in term 1 (spec FM-82). The first election starts term 2. */
+    private static boolean isUnusedRestore(WalRecovery wal) {
+        return wal.hardState().currentTerm() == 1
+                && wal.entries().isEmpty()
+                && !wal.snapshot().membership().voters().isEmpty();
+    }
+
+    private void build(WalRecovery wal) throws IOException {
+        var part = sibling(member, INCOMPLETE);
+        var newWal = walDir.startsWith(member) ? part.resolve(member.relativize(walDir)) : sibling(walDir, COMPLETE);
+        disk.delete(sibling(member, COMPLETE));
+        disk.delete(part);
+        disk.delete(newWal);
+        // Members restored from different data get different incarnations, and reject each other's messages.
+        var data = Hashing.sha256().newHasher().putLong(wal.metadata().clusterId());
+        try (var etcd = BoltFile.open(member.resolve("snap/db"));
+                var store = new StoreBuilder(
+                        environment, part.resolve("snap"), config.storage().backend())) {
+            for (var bucket : Bucket.values()) {
+                etcd.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
+                    store.put(bucket, key, value);
+                    if (bucket == Bucket.KEY) data.putBytes(key).putBytes(value);
+                });
+            }
+            var applied = store.finish();
+            if (!applied.equals(wal.snapshot())) throw new IOException("its store does not match its WAL");
+            var incarnation = new Incarnation(data.hash().asLong(), System.currentTimeMillis(), Map.of());
+            WalTail.after(applied.index(), wal).writeTo(environment, newWal, applied, incarnation);
+        }
+        environment.failpoints().hit("convert-before-complete");
+        disk.syncDirectory(part.resolve("snap"));
+        disk.syncDirectory(part);
+        rename(part, sibling(member, COMPLETE));
+    }
+
+    /** Idempotent until its last rename. */
+    private void install() throws IOException {
+        environment.failpoints().hit("convert-after-original-renamed");
+        var newWal = sibling(walDir, COMPLETE);
+        if (!walDir.startsWith(member) && disk.exists(newWal)) {
+            if (disk.exists(walDir)) keepOriginal(walDir);
+            rename(newWal, walDir);
+        }
+        environment.failpoints().hit("convert-before-last-rename");
+        rename(sibling(member, COMPLETE), member);
+        log.atInfo()
+                .addKeyValue("kept-in", sibling(member, ORIGINAL))
+                .log("converted the data directory; etcd's files may be deleted");
+    }
+
+    /** Replaces the files kept from an earlier restore. */
+    private void keepOriginal(Path directory) throws IOException {
+        disk.delete(sibling(directory, ORIGINAL));
+        rename(directory, sibling(directory, ORIGINAL));
+    }
+
+    private void rename(Path from, Path to) throws IOException {
+        disk.rename(from, to);
+        disk.syncDirectory(to.resolveSibling("."));
+    }
+
+    private static Path sibling(Path path, String suffix) {
+        return path.resolveSibling(path.getFileName() + suffix);
+    }
+}
