@@ -77,15 +77,15 @@
               <silent>true</silent>
             </configuration>
           </execution>
-          <!-- Else every start unpacks LevelDB into the directory for temporary files, and a killed process leaves it there. -->
+          <!-- Otherwise every start unpacks the storage engine into the temporary directory, which may be read-only. -->
           <execution>
             <id>native</id>
             <phase>package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${dist}/native</outputDirectory>
-              <includeArtifactIds>leveldbjni-linux64</includeArtifactIds>
-              <includes>**/*.so</includes>
+              <includeArtifactIds>leveldbjni-linux64,rocksdbjni</includeArtifactIds>
+              <includes>**/libleveldbjni.so,librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
               </fileMappers>

@@ -5,8 +5,8 @@
 run() {
     tool=$1 main=$2
     shift 2
-    dist=$home/lib/tools scripts=$home/lib/scripts # in a release
-    [ -d "$dist" ] || dist=$home/cli/target/tools scripts=$home/node/src/main/scripts
+    dist=$home/lib/tools native=$home/lib/actd/native scripts=$home/lib/scripts # in a release
+    [ -d "$dist" ] || dist=$home/cli/target/tools native=$home/node/target/actd/native scripts=$home/node/src/main/scripts
     . "$scripts/find-jdk.sh"
     [ -n "$jdk" ] || { echo "$tool: Java 21 or newer is required; install it or set ACTD_JAVA_HOME" >&2; exit 1; }
     if [ -r "$scripts/build.sh" ]; then
@@ -33,5 +33,6 @@ run() {
 
     # shellcheck disable=SC2086
     exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC $jit \
+        -Dlibrary.leveldbjni.path="$native" -Djava.library.path="$native" \
         $terminal ${cache:+"$cache"} ${ACTD_JAVA_OPTS-} -cp "${jars#:}" "$main" "$@"
 }

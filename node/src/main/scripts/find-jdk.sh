@@ -1,6 +1,10 @@
-# Finds the JDK that runs actd, and checks AOT caches against it. Sourced by the launchers and the training scripts.
+# Finds the JDK that runs actd, selects its locale, and checks AOT caches against it. Sourced by the launchers and the training scripts.
 # Sets jdk (its directory, empty if there is none) and jdk_feature (for example 25).
 # It uses the first that is version 21 or newer of: ACTD_JAVA_HOME, JAVA_HOME, the newest in /usr/lib/jvm, java on the PATH.
+
+# The JVM decodes arguments, environment variables and file names by the locale. Without a locale, or with one that is not installed
+# (locale then prints errors), it supports only ASCII.
+[ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
 
 # Selects the JDK in directory $1 if it is version 21 or newer, and newer than the one selected so far.
 consider_jdk() {

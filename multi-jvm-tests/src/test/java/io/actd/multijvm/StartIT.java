@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the startup of members: where they listen, and which ports are open before they are ready (operations.md §5,
@@ -108,16 +110,50 @@ class StartIT {
         Members.awaitEqualHashes(List.of(alone, again));
     }
 
-    @Test
-    void killed_leavesNothingBehindAmongTheTemporaryFiles(@TempDir Path temporary) throws IOException {
+    /** A member needs no temporary files, so their directory may be read-only. */
+    @ParameterizedTest
+    @ValueSource(strings = {"auto", "rocksdb"})
+    void killed_leavesNothingBehindAmongTheTemporaryFiles(String backend, @TempDir Path temporary) throws IOException {
         var options = Map.of("ACTD_JAVA_OPTS", "-Djava.io.tmpdir=" + temporary);
-        var member =
-                servers.launch(servers.configure(ServerUnderTest.underTest()).withEnvironment(options));
+        var member = servers.launch(servers.configure(ServerUnderTest.underTest(), "--backend=" + backend)
+                .withEnvironment(options));
         member.awaitReady();
         member.kill9();
         try (var left = Files.list(temporary)) {
             assertEquals(List.of(), left.toList());
         }
+    }
+
+    /** Runs a script in {@code dir}. {@code $word} is "données", whatever the locale of this JVM. */
+    private static String shell(Path dir, String script) {
+        var prelude = "bin=$PWD/../bin; cd \"$0\"; word=$(printf 'donn\\303\\251es'); ";
+        return ExternalCommand.run(List.of("sh", "-c", prelude + script, dir.toString()), Map.of(), "")
+                .all();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LC_ALL=C", "LC_ALL= LC_CTYPE= LANG=xx_XX.UTF-8"})
+    void nonAsciiTextWithoutUtf8Locale_isDecoded(String locale, @TempDir Path dir) {
+        // The start ends with an error that quotes a variable, in a log file that an argument names.
+        var output = shell(dir, "export " + locale + """
+                ; ETCD_AUTO_COMPACTION_MODE=$word "$bin/actd" --log-outputs=$word 2>/dev/null
+                grep -c "unknown auto-compaction-mode ..$word" $word
+                rm $word
+                "$bin/actdutl" snapshot status $word 2>&1 | grep -c "$word: no such file"
+                """);
+        assertEquals("1\n1\n", output);
+    }
+
+    @Test // spec OP-87
+    void journalOutput_hasPrioritiesOnlyIfStderrIsTheJournal(@TempDir Path dir) {
+        var output = shell(dir, """
+                touch journal; export JOURNAL_STREAM=$(stat -c %d:%i journal)
+                for stderr in journal other; do
+                    "$bin/actd" --log-outputs=systemd/journal --election-timeout=1 2>$stderr
+                    tail -n 1 $stderr | cut -d , -f 1
+                done
+                """);
+        assertEquals("<4>{\"level\":\"warn\"\n{\"level\":\"warn\"\n", output);
     }
 
     // spec OP-35: the only member died before the voter added to it was started. Neither can start without the other.

@@ -129,8 +129,7 @@ public final class Main {
     }
 
     /** A configuration file replaces command line and environment (spec OP-7). */
-    private static FlagValues applyFileOrEnvironment(
-            FlagTable table, FlagValues commandLine, Map<String, String> environment)
+    static FlagValues applyFileOrEnvironment(FlagTable table, FlagValues commandLine, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
         var file = commandLine.isSet("config-file")
                 ? commandLine.text("config-file")

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
+import io.actd.testkit.MemberFlags;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 /** Tests the exit statuses and output of spec operations.md §1, in process. */
 class MainTest {
@@ -124,6 +126,27 @@ class MainTest {
         var status = run(Map.of("ETCD_NAME", "b"), "--config-file=" + file, "--name=a", "--election-timeout=1");
         assertEquals(1, status);
         assertTrue(lastLine().contains("--heartbeat-interval must be >0"));
+    }
+
+    @Test // OP-9
+    void deprecatedFlagVariableOrKey_warnsAndNamesTheSuccessor() throws IOException {
+        var notADirectory = Files.createFile(dir.resolve("data")); // ends the start after the warnings
+        var flags = MemberFlags.of("a", notADirectory, "http://127.0.0.1:0", "http://127.0.0.1:0");
+        flags.put("log-outputs", logFile().toString());
+        flags.put("experimental-max-learners", "3");
+        flags.put("experimental-enable-v2v3", "/v2");
+        var variable = Map.of("ETCD_EXPERIMENTAL_SET_MEMBER_LOCALADDR", "true");
+        assertEquals(1, run(variable, MemberFlags.arguments(flags).toArray(String[]::new)));
+        flags.put("experimental-backend-bbolt-freelist-type", "map");
+        assertEquals(1, run("--config-file=" + Files.writeString(dir.resolve("c.yaml"), new Yaml().dump(flags))));
+        var log = Files.readString(logFile());
+        for (var warning : List.of(
+                "--experimental-max-learners is deprecated, use --max-learners instead",
+                "--experimental-enable-v2v3 has no successor",
+                "--experimental-set-member-localaddr is deprecated, use --feature-gates=SetMemberLocalAddr=",
+                "use --backend-bbolt-freelist-type instead")) {
+            assertTrue(log.contains(warning), log);
+        }
     }
 
     @Test // OP-30: before the data directory is touched

@@ -34,6 +34,7 @@ final class CompactionRetention {
 
     /** A plain number is hours or revisions; any other text is a duration, which revision mode reads as its nanoseconds. */
     private static AutoCompaction read(String mode, String text) throws BadValueException {
+        if (text.isEmpty()) return AutoCompaction.Off.INSTANCE;
         var plain = text.matches("\\d{1,18}");
         var revisions = mode.equals("revision");
         var hours = plain ? Long.parseLong(text) : 0;

@@ -4,6 +4,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.Flag;
+import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.GoDuration;
 import io.actd.node.flag.Url;
@@ -54,6 +55,7 @@ public final class ConfigValidator {
         validator.checkSupported();
         validator.warnAboutPlaintextUrls();
         validator.warnAboutValues();
+        settings.usedNames().forEach(ConfigValidator::warnIfDeprecated);
     }
 
     /** V3. */
@@ -196,9 +198,11 @@ public final class ConfigValidator {
                         "KeyFile and CertFile must both be present[key: " + key + ", cert: " + certificate + "]");
             }
         }
-        if (!settings.list("peer-cert-allowed-cn").isEmpty()
-                && !settings.list("peer-cert-allowed-hostname").isEmpty()) {
-            throw new ConfigException("--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive");
+        for (var allowed : List.of("client-cert-allowed-", "peer-cert-allowed-")) {
+            if (!settings.list(allowed + "cn").isEmpty()
+                    && !settings.list(allowed + "hostname").isEmpty()) {
+                throw new ConfigException("--" + allowed + "cn and --" + allowed + "hostname are mutually exclusive");
+            }
         }
         var secure =
                 settings.urls("listen-peer-urls").stream().filter(Url::secure).findFirst();
@@ -246,15 +250,13 @@ public final class ConfigValidator {
             throw new ConfigException(
                     "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
         }
-        if (checkpoint && !persist) { // Not checked by etcd.
-            throw new ConfigException(
-                    "feature gate LeaseCheckpoint without LeaseCheckpointPersist is not supported: checkpoints are always persisted");
-        }
+        if (checkpoint && !persist)
+            log.warn("LeaseCheckpointPersist=false has no effect: checkpoints are always persisted");
     }
 
     /** Not checked by etcd: limits that would reject every request, or admit requests too large to send to a peer. */
     private void checkLimits() throws ConfigException {
-        for (var flag : List.of("max-txn-ops", "max-request-bytes", "snapshot-count")) {
+        for (var flag : List.of("max-txn-ops", "max-request-bytes")) {
             if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0)");
         }
         var request = settings.number("max-request-bytes");
@@ -325,8 +327,17 @@ public final class ConfigValidator {
                     .addKeyValue("max-request-size", BIG_REQUEST_BYTES)
                     .log("exceeded recommended request limit");
         }
-        for (var old : settings.deprecatedNames()) {
-            log.atWarn().addKeyValue("flag", "--" + old).log("this flag is deprecated, see --help");
+    }
+
+    /** Spec OP-9. */
+    private static void warnIfDeprecated(FlagTable.Name used) {
+        switch (used) {
+            case FlagTable.Name.Current ignored -> {}
+            case FlagTable.Name.DeprecatedFlag(var old, var flag) ->
+                log.warn("--{} is deprecated, use --{} instead", old, flag.name());
+            case FlagTable.Name.DeprecatedGate(var old, var gate) ->
+                log.warn("--{} is deprecated, use --feature-gates={}=true|false instead", old, gate);
+            case FlagTable.Name.Removed(var old) -> log.warn("--{} has no successor and is ignored", old);
         }
     }
 }

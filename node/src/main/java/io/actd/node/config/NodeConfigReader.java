@@ -32,6 +32,9 @@ import java.util.Set;
 /** Converts validated flag values to a {@link NodeConfig}, and substitutes the defaults that etcd uses for 0. */
 final class NodeConfigReader {
     private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
+    private static final long DEFAULT_SNAPSHOT_COUNT = 10_000;
+    private static final long DEFAULT_CATCHUP_ENTRIES = 5_000;
+    private static final Duration DEFAULT_SLOW_REQUEST = Duration.ofMillis(300);
     private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1000;
     private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
@@ -86,8 +89,8 @@ final class NodeConfigReader {
                 .filter(engine -> !engine.equals("auto"))
                 .map(engine -> StorageEngine.valueOf(engine.toUpperCase(Locale.ROOT)));
         var logRetention = new LogRetention(
-                flags.number("snapshot-count"),
-                flags.number("snapshot-catchup-entries"),
+                orDefault(flags.number("snapshot-count"), DEFAULT_SNAPSHOT_COUNT),
+                orDefault(flags.number("snapshot-catchup-entries"), DEFAULT_CATCHUP_ENTRIES),
                 clamp(flags.number("max-wals")));
         return new Storage(dataDir, walDir, backend, logRetention, quota(), compaction(), corruptionChecks());
     }
@@ -135,7 +138,7 @@ final class NodeConfigReader {
     private Observability observability() {
         return new Observability(
                 flags.duration("warning-apply-duration"),
-                flags.duration("warning-unary-request-duration"),
+                orDefault(flags.duration("warning-unary-request-duration"), DEFAULT_SLOW_REQUEST),
                 TracingFlags.of(flags),
                 flags.text("metrics").equals("extensive"));
     }
@@ -153,7 +156,10 @@ final class NodeConfigReader {
     }
 
     private Map<String, List<Url>> initialMembers(String name, Path walDir) throws ConfigException {
-        if (flags.isSet("initial-cluster")) return flags.urlMap("initial-cluster");
+        // etcd cannot tell its default from a flag that repeats it, and sample files do repeat it.
+        var isEtcdDefault =
+                flags.text("initial-cluster").equals("default=http://localhost:2380") && !name.equals("default");
+        if (flags.isSet("initial-cluster") && !isEtcdDefault) return flags.urlMap("initial-cluster");
         var own = flags.urls("initial-advertise-peer-urls");
         var domain = flags.text("discovery-srv");
         // A member that has a WAL restarts without DNS.
@@ -168,6 +174,10 @@ final class NodeConfigReader {
 
     private static Duration orDefault(Duration given, Duration defaultValue) {
         return given.isZero() || given.isNegative() ? defaultValue : given;
+    }
+
+    private static long orDefault(long given, long defaultValue) {
+        return given == 0 ? defaultValue : given;
     }
 
     private static int clamp(long value) {

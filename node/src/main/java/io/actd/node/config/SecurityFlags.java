@@ -6,7 +6,6 @@ import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -38,7 +37,7 @@ final class SecurityFlags {
                         path("trusted-ca-file"),
                         settings.bool("client-cert-auth"),
                         path("client-crl-file"),
-                        List.of(),
+                        settings.list("client-cert-allowed-cn"),
                         settings.list("client-cert-allowed-hostname")),
                 settings.bool("auto-tls") && certificate.isEmpty(),
                 protocol());

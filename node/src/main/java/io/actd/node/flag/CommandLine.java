@@ -29,38 +29,34 @@ public final class CommandLine {
             String value;
             if (equals >= 0) {
                 value = body.substring(equals + 1);
-            } else if (isBool(named)) {
+            } else if (named.type().isBool()) {
                 value = "true";
             } else if (i < args.size()) {
                 value = args.get(i++);
             } else {
                 throw new UsageException("flag needs an argument: -" + name);
             }
-            set(settings, named, name, value);
+            set(settings, named, value);
         }
         if (i < args.size()) throw new ConfigException("\"" + args.get(i) + "\" is not a valid flag");
+        for (var used : settings.usedNames()) {
+            if (used instanceof FlagTable.Name.DeprecatedFlag(var old, var flag)
+                    && settings.isNameUsed(new FlagTable.Name.Current(flag))) {
+                throw new ConfigException("cannot set --" + old + " and --" + flag.name()
+                        + " at the same time, please use --" + flag.name() + " only");
+            }
+        }
         return settings;
     }
 
-    private static void set(FlagValues settings, FlagTable.Name named, String name, String value)
-            throws UsageException, ConfigException {
+    private static void set(FlagValues settings, FlagTable.Name named, String value) throws UsageException {
         try {
             settings.set(named, value);
         } catch (BadValueException e) {
-            var reason = String.valueOf(e.getMessage());
-            if (reason.startsWith("cannot set")) throw new ConfigException(reason);
             throw new UsageException(
-                    isBool(named)
-                            ? "invalid boolean value \"" + value + "\" for -" + name + ": " + reason
-                            : "invalid value \"" + value + "\" for flag -" + name + ": " + reason);
+                    named.type().isBool()
+                            ? "invalid boolean value \"" + value + "\" for -" + named.name() + ": " + e.getMessage()
+                            : "invalid value \"" + value + "\" for flag -" + named.name() + ": " + e.getMessage());
         }
-    }
-
-    private static boolean isBool(FlagTable.Name named) {
-        return switch (named) {
-            case FlagTable.Name.Current(var flag) -> flag.type().isBool();
-            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> flag.type().isBool();
-            case FlagTable.Name.DeprecatedGate ignored -> true;
-        };
     }
 }

@@ -1,21 +1,32 @@
 package io.actd.node.flag;
 
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Reads the YAML file of {@code --config-file} (spec OP-7). Keys are flag names, except within the nested maps listed
- * below.
+ * below. As in etcd, keys are case-insensitive, the last of several equal keys counts, and only the first document is
+ * read.
  */
 public final class ConfigFile {
     /** The flag prefix of each nested map. The flag name is prefix + key, unless {@link #SPECIAL} lists the key. */
@@ -30,6 +41,7 @@ public final class ConfigFile {
 
     private static final Map<String, String> SPECIAL = Map.of(
             "client-transport-security.allowed-hostname", "client-cert-allowed-hostname",
+            "client-transport-security.allowed-cn", "client-cert-allowed-cn",
             "peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname",
             "peer-transport-security.allowed-cn", "peer-cert-allowed-cn",
             "peer-transport-security.skip-client-san-verification", "peer-skip-client-san-verification",
@@ -46,6 +58,12 @@ public final class ConfigFile {
             "help",
             "h");
 
+    /** An empty value of any other key selects the default. These keys determine the identity of a new cluster. */
+    private static final Set<String> MAY_BE_EMPTY = Set.of("initial-cluster", "initial-cluster-token");
+
+    /** White space after a key, and before a comment or line end. YAML allows tabs there, but SnakeYAML does not. */
+    private static final Pattern SEPARATORS = Pattern.compile("(?m)(?<=^[ \\w-]{1,80}:)[ \t]+|[ \t]+(?=#|$)");
+
     private final FlagTable table;
     private final FlagValues settings;
 
@@ -60,15 +78,19 @@ public final class ConfigFile {
      * @throws ConfigException if the file cannot be read or a value has the wrong type
      */
     public static FlagValues read(FlagTable table, Path file) throws ConfigException {
-        try (var reader = Files.newBufferedReader(file)) {
-            var options = new LoaderOptions();
-            options.setAllowDuplicateKeys(false);
-            var root = new Yaml(new SafeConstructor(options)).<Object>load(reader);
+        try {
+            var text = SEPARATORS.matcher(Files.readString(file)).replaceAll(match -> match.group()
+                    .replace('\t', ' '));
+            var documents = parser().loadAll(text).iterator();
+            var root = documents.hasNext() ? documents.next() : null;
             var config = new ConfigFile(table);
             if (root != null && !(root instanceof Map)) {
                 throw new ConfigException("config file " + file + ": a map of settings is expected");
             }
             if (root instanceof Map<?, ?> map) config.readMap("", map);
+            if (!config.settings.isSet("advertise-client-urls")) {
+                config.set("advertise-client-urls", config.defaultAdvertisedClientUrl());
+            }
             return config.settings;
         } catch (NoSuchFileException e) {
             throw new ConfigException("open " + file + ": no such file or directory");
@@ -77,9 +99,40 @@ public final class ConfigFile {
         }
     }
 
+    /**
+     * Returns a parser that leaves scalars as text, because the flag's type decides what they mean: {@code 010} and
+     * {@code no} are valid names.
+     */
+    private static Yaml parser() {
+        var resolver = new Resolver() {
+            @Override
+            protected void addImplicitResolvers() {
+                addImplicitResolver(Tag.MERGE, MERGE, "<");
+                addImplicitResolver(Tag.NULL, NULL, "~nN\0");
+                addImplicitResolver(Tag.NULL, EMPTY, null);
+            }
+        };
+        var loading = new LoaderOptions();
+        var dumping = new DumperOptions();
+        return new Yaml(new SafeConstructor(loading), new Representer(dumping), dumping, loading, resolver);
+    }
+
+    /** As in etcd, a member that listens on all addresses advertises the address of its default route. */
+    private String defaultAdvertisedClientUrl() {
+        var listen = settings.urls("listen-client-urls").getFirst();
+        var localhost = table.get("advertise-client-urls").defaultValue();
+        if (!listen.host().equals("0.0.0.0")) return localhost;
+        try (var socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress("203.0.113.1", 9)); // sends nothing; RFC 5737 reserves the address
+            return listen.scheme() + "://" + socket.getLocalAddress().getHostAddress() + ":" + listen.port();
+        } catch (IOException noRoute) {
+            return localhost;
+        }
+    }
+
     private void readMap(String path, Map<?, ?> map) throws ConfigException {
         for (var entry : map.entrySet()) {
-            var key = path + entry.getKey();
+            var key = path + String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT);
             var value = entry.getValue();
             if (value instanceof Map<?, ?> nested) {
                 if (PREFIXES.containsKey(key)) readMap(key + ".", nested);
@@ -93,7 +146,8 @@ public final class ConfigFile {
         var name = flagName(key);
         var known = table.find(name);
         if (COMMAND_LINE_ONLY.contains(name) || known.isEmpty()) return;
-        var text = text(known.get(), key, value);
+        var text = text(known.get(), value);
+        if (text.isEmpty() && !MAY_BE_EMPTY.contains(name)) return;
         try {
             settings.set(known.get(), text);
         } catch (BadValueException e) {
@@ -111,22 +165,39 @@ public final class ConfigFile {
         return dot < 0 ? key : PREFIXES.getOrDefault(key.substring(0, dot), "") + key.substring(dot + 1);
     }
 
-    /** Durations may be nanoseconds, as in etcd, or Go durations. The compaction retention must be a quoted string. */
-    private static String text(FlagTable.Name named, String key, Object value) throws ConfigException {
+    /** Converts a value to the syntax of the command line. Durations may be nanoseconds, as in etcd. */
+    private static String text(FlagTable.Name named, Object value) {
         if (value instanceof Collection<?> list) {
             return list.stream().map(String::valueOf).collect(Collectors.joining(","));
         }
-        var kind =
-                switch (named) {
-                    case FlagTable.Name.Current(var flag) -> flag.type().kind();
-                    case FlagTable.Name.DeprecatedFlag(var old, var flag) ->
-                        flag.type().kind();
-                    case FlagTable.Name.DeprecatedGate ignored -> FlagType.Kind.BOOL;
-                };
-        if (value instanceof Number && kind == FlagType.Kind.DURATION) return value + "ns";
-        if (value instanceof Number && key.equals("auto-compaction-retention")) {
-            throw new ConfigException("config file: auto-compaction-retention must be a quoted string");
+        var text = String.valueOf(value);
+        if (named.name().equals("auto-compaction-retention") && !text.matches("\\d+")) {
+            return integer(text).orElse(text);
         }
-        return String.valueOf(value);
+        return switch (named.type().kind()) {
+            case INT, UINT -> integer(text).orElse(text);
+            case DURATION -> integer(text).map(nanos -> nanos + "ns").orElse(text);
+            case BOOL ->
+                switch (text.toLowerCase(Locale.ROOT)) {
+                    case "y", "yes", "on" -> "true";
+                    case "n", "no", "off" -> "false";
+                    default -> text;
+                };
+            case STRING, FLOAT, URLS, URL_MAP, LIST, GATES, CHOICE -> text;
+        };
+    }
+
+    /** Returns the decimal form of a whole number in any YAML notation, including {@code 8e+09} and {@code 100.0}. */
+    private static Optional<String> integer(String text) {
+        var digits = text.replace("_", "");
+        try {
+            return Optional.of(FlagType.parseInteger(digits).toString());
+        } catch (BadValueException notAnInteger) {
+            try {
+                return Optional.of(Long.toString(new BigDecimal(digits).longValueExact()));
+            } catch (NumberFormatException | ArithmeticException notAWholeNumber) {
+                return Optional.empty();
+            }
+        }
     }
 }

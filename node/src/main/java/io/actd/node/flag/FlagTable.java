@@ -18,14 +18,35 @@ import java.util.Optional;
 public final class FlagTable {
     /** What a name on the command line refers to. */
     public sealed interface Name {
+        /** Returns the name without dashes. */
+        String name();
+
+        /** Returns the type of the value that this name takes. */
+        default FlagType type() {
+            return switch (this) {
+                case Current(var flag) -> flag.type();
+                case DeprecatedFlag(var old, var flag) -> flag.type();
+                case DeprecatedGate ignored -> FlagType.of("bool");
+                case Removed ignored -> FlagType.of("string");
+            };
+        }
+
         /** The current name of a flag. */
-        record Current(Flag flag) implements Name {}
+        record Current(Flag flag) implements Name {
+            @Override
+            public String name() {
+                return flag.name();
+            }
+        }
 
         /** A deprecated name of a flag (spec OP-9). */
         record DeprecatedFlag(String name, Flag flag) implements Name {}
 
         /** A deprecated flag that became a feature gate (spec OP-9). */
         record DeprecatedGate(String name, FeatureGate gate) implements Name {}
+
+        /** A deprecated flag that has no successor and no effect (spec OP-9). */
+        record Removed(String name) implements Name {}
     }
 
     private final Map<String, List<Flag>> groups;
@@ -60,7 +81,7 @@ public final class FlagTable {
                 groups.put(line.substring(1, line.length() - 1), group);
             } else if (line.contains("=>")) {
                 var named = parseDeprecatedName(line, flags);
-                names.put(line.substring(0, line.indexOf("=>")).trim(), named);
+                names.put(named.name(), named);
             } else {
                 var flag = flag(line);
                 group.add(flag);
@@ -81,6 +102,7 @@ public final class FlagTable {
         var arrow = line.indexOf("=>");
         var old = line.substring(0, arrow).trim();
         var target = line.substring(arrow + 2).trim();
+        if (target.equals("none")) return new Name.Removed(old);
         if (target.startsWith("gate ")) return new Name.DeprecatedGate(old, FeatureGate.valueOf(target.substring(5)));
         return new Name.DeprecatedFlag(old, Objects.requireNonNull(flags.get(target), target));
     }

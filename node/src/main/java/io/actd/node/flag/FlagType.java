@@ -1,6 +1,9 @@
 package io.actd.node.flag;
 
+import java.math.BigInteger;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The type of a flag's value.
@@ -8,6 +11,8 @@ import java.util.List;
  * @param choices the allowed values of a {@link Kind#CHOICE}; otherwise empty
  */
 public record FlagType(Kind kind, List<String> choices) {
+    private static final Pattern INTEGER = Pattern.compile("([+-]?)(0[xob]?|(?!_))([0-9a-f_]*[0-9a-f])");
+
     /** The types that {@code flags.table} can declare. */
     public enum Kind {
         STRING,
@@ -52,9 +57,12 @@ public record FlagType(Kind kind, List<String> choices) {
         switch (kind) {
             case STRING, LIST -> {}
             case BOOL -> parseBool(value);
-            case INT -> parseLong(value);
+            case INT -> {
+                if (parseInteger(value).bitLength() > 63) throw new BadValueException("value out of range");
+            }
             case UINT -> {
-                if (parseLong(value) < 0) throw new BadValueException("parse error");
+                if (parseInteger(value).signum() < 0) throw new BadValueException("parse error");
+                if (parseInteger(value).bitLength() > 64) throw new BadValueException("value out of range");
             }
             case FLOAT -> parseFloat(value);
             case DURATION -> {
@@ -92,9 +100,24 @@ public record FlagType(Kind kind, List<String> choices) {
         };
     }
 
+    /** Like {@link #parseInteger}; an unsigned value that exceeds the range of {@code long} is capped. */
     static long parseLong(String value) throws BadValueException {
+        return parseInteger(value).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
+    }
+
+    /** Go's integers: {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0o17}, {@code 017}, {@code 0b11}. */
+    static BigInteger parseInteger(String value) throws BadValueException {
+        var parts = INTEGER.matcher(value.toLowerCase(Locale.ROOT));
+        if (!parts.matches()) throw new BadValueException("parse error");
+        int radix =
+                switch (parts.group(2)) {
+                    case "0x" -> 16;
+                    case "0o", "0" -> 8;
+                    case "0b" -> 2;
+                    default -> 10;
+                };
         try {
-            return Long.decode(value);
+            return new BigInteger(parts.group(1) + parts.group(3).replace("_", ""), radix);
         } catch (NumberFormatException e) {
             throw new BadValueException("parse error");
         }

@@ -3,9 +3,11 @@ package io.actd.node.flag;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The values of all flags, from any source. Values are type-checked when set, so reading one as its declared type never
@@ -14,10 +16,10 @@ import java.util.Optional;
 public final class FlagValues {
     private final FlagTable table;
     private final Map<String, String> given = new HashMap<>();
-    /** The name, current or deprecated, under which each flag was set. */
-    private final Map<String, String> givenAs = new HashMap<>();
-
-    private final Map<FeatureGate, Boolean> deprecatedGates = new HashMap<>();
+    /** The names, current or deprecated, under which values were set, in order. */
+    private final Set<FlagTable.Name> usedNames = new LinkedHashSet<>();
+    /** The deprecated gate flags in the syntax of {@code --feature-gates}, each followed by a comma. */
+    private final StringBuilder deprecatedGates = new StringBuilder();
 
     /** Creates values with every flag at its default. */
     public FlagValues(FlagTable table) {
@@ -25,29 +27,21 @@ public final class FlagValues {
     }
 
     /**
-     * Sets a flag. A deprecated name sets the flag or feature gate that replaced it.
+     * Sets a flag. A deprecated name sets the flag or feature gate that replaced it, unless that is set too.
      *
      * @throws BadValueException if the value is invalid for the flag's type
      */
     void set(FlagTable.Name named, String value) throws BadValueException {
+        named.type().check(value);
+        usedNames.add(named);
         switch (named) {
-            case FlagTable.Name.Current(var flag) -> put(flag, flag.name(), value);
-            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> put(flag, old, value);
-            case FlagTable.Name.DeprecatedGate(var old, var gate) -> {
-                deprecatedGates.put(gate, FlagType.parseBool(value));
-                givenAs.put(old, old);
+            case FlagTable.Name.Current(var flag) -> given.put(flag.name(), value);
+            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> {
+                if (!isNameUsed(new FlagTable.Name.Current(flag))) given.put(flag.name(), value);
             }
+            case FlagTable.Name.DeprecatedGate(var old, var gate) -> deprecatedGates.append(gate + "=" + value + ",");
+            case FlagTable.Name.Removed ignored -> {}
         }
-    }
-
-    private void put(Flag flag, String as, String value) throws BadValueException {
-        flag.type().check(value);
-        var before = givenAs.put(flag.name(), as);
-        if (before != null && !before.equals(as)) {
-            throw new BadValueException("cannot set --" + (as.equals(flag.name()) ? before : as) + " and --"
-                    + flag.name() + " at the same time, please use --" + flag.name() + " only");
-        }
-        given.put(flag.name(), value);
     }
 
     /** Returns whether the flag was set explicitly, even to its default. */
@@ -57,11 +51,7 @@ public final class FlagValues {
 
     /** Returns whether exactly this name, current or deprecated, was set. */
     boolean isNameUsed(FlagTable.Name named) {
-        return switch (named) {
-            case FlagTable.Name.Current(var flag) -> flag.name().equals(givenAs.get(flag.name()));
-            case FlagTable.Name.DeprecatedFlag(var old, var flag) -> old.equals(givenAs.get(flag.name()));
-            case FlagTable.Name.DeprecatedGate(var old, var gate) -> givenAs.containsKey(old);
-        };
+        return usedNames.contains(named);
     }
 
     /** Returns the flags that differ from their defaults. */
@@ -71,14 +61,9 @@ public final class FlagValues {
                 .toList();
     }
 
-    /** Returns the deprecated names that were used, sorted. */
-    public List<String> deprecatedNames() {
-        return givenAs.entrySet().stream()
-                .filter(e -> table.find(e.getValue()).orElseThrow() instanceof FlagTable.Name.DeprecatedFlag
-                        || table.find(e.getValue()).orElseThrow() instanceof FlagTable.Name.DeprecatedGate)
-                .map(Map.Entry::getValue)
-                .sorted()
-                .toList();
+    /** Returns the names, current or deprecated, that were set. */
+    public List<FlagTable.Name> usedNames() {
+        return List.copyOf(usedNames);
     }
 
     /** Returns the unparsed value, or the default. */
@@ -125,9 +110,7 @@ public final class FlagValues {
 
     /** Returns the state of every feature gate, taking deprecated gate flags into account. */
     public Map<FeatureGate, Boolean> gates() {
-        var states = new HashMap<>(read("feature-gates", FeatureGate::parse));
-        states.putAll(deprecatedGates);
-        return Map.copyOf(states);
+        return Map.copyOf(read("feature-gates", text -> FeatureGate.parse(deprecatedGates + text)));
     }
 
     private interface Reader<T> {

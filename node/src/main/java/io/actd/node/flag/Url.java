@@ -54,10 +54,11 @@ public record Url(String scheme, String host, String port, String text) {
         return List.copyOf(urls);
     }
 
-    /** Parses {@code n1=url,n2=url,n2=url} into peer URLs by member name, in the order given. */
+    /** Parses {@code n1=url,n2=url,n2=url} into peer URLs by member name, in the order given. Skips empty elements. */
     public static Map<String, List<Url>> parseMap(String given) throws BadValueException {
         var byName = new LinkedHashMap<String, List<Url>>();
         for (var part : given.split(",", -1)) {
+            if (part.isBlank()) continue;
             var equals = part.indexOf('=');
             var name = equals < 0 ? part.trim() : part.substring(0, equals).trim();
             var url = equals < 0 ? "" : part.substring(equals + 1);

@@ -14,10 +14,13 @@ import java.util.Optional;
  *
  * @param level threshold, an etcd level name
  * @param console tab-separated lines instead of JSON
- * @param outputs {@code default}, {@code stderr}, {@code stdout} or file paths
+ * @param outputs {@code default}, {@code stderr}, {@code stdout}, {@code systemd/journal} or file paths
  * @param rotation set only with exactly one file output
  */
 public record LogSettings(String level, boolean console, List<String> outputs, Optional<Rotation> rotation) {
+    static final String JOURNAL = "systemd/journal";
+
+    private static final List<String> STREAMS = List.of("default", "stderr", "stdout", JOURNAL);
     private static final long DEFAULT_MEGABYTES = 100;
 
     /** Used until the flags have been parsed. */
@@ -36,7 +39,7 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
 
     /** Returns whether a line of this level is written to stderr. A fatal line counts as an error. */
     boolean reachesStandardError(Level level) {
-        return (outputs.contains("default") || outputs.contains("stderr"))
+        return (outputs.contains("default") || outputs.contains("stderr") || outputs.contains(JOURNAL))
                 && !outputs.contains("/dev/null")
                 && level.isGreaterOrEqual(LogLevels.threshold(this.level));
     }
@@ -55,23 +58,20 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
         if (outputs.size() > 1 && outputs.contains("default")) {
             throw new ConfigException("multi logoutput for \"default\" is not supported yet");
         }
-        if (outputs.contains("systemd/journal")) {
-            throw new ConfigException("--log-outputs=systemd/journal is not supported yet; "
-                    + "under systemd, stderr reaches the journal");
-        }
-        var format = settings.text("log-format");
+        var format = settings.optional("log-format").orElse("json");
         if (!format.equals("json") && !format.equals("console")) {
             throw new ConfigException("unknown log format: " + format + ", supported values json, console");
         }
         return new LogSettings(
-                settings.text("log-level"), format.equals("console"), outputs, rotation(settings, outputs));
+                settings.optional("log-level").orElse(DEFAULT.level),
+                format.equals("console"),
+                outputs,
+                rotation(settings, outputs));
     }
 
     private static Optional<Rotation> rotation(FlagValues settings, List<String> outputs) throws ConfigException {
         if (!settings.bool("enable-log-rotation")) return Optional.empty();
-        var file =
-                outputs.size() == 1 && !List.of("default", "stderr", "stdout").contains(outputs.getFirst());
-        if (!file) {
+        if (outputs.stream().filter(output -> !STREAMS.contains(output)).count() != 1) {
             throw new ConfigException(
                     "--log-outputs requires a single file path when --log-rotate-config-json is defined");
         }

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import org.slf4j.LoggerFactory;
 
 /** Configures logback programmatically for the standalone server. No XML is read. */
@@ -49,9 +49,9 @@ public final class Logging {
     }
 
     private static void apply(LoggerContext context, LogSettings settings) throws IOException {
-        var streams = new ArrayList<OutputStream>();
+        var streams = new LinkedHashMap<String, OutputStream>();
         if (!settings.outputs().contains("/dev/null")) {
-            for (var output : settings.outputs()) streams.add(open(output, settings));
+            for (var output : settings.outputs()) streams.put(output, open(output, settings));
         }
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
@@ -63,12 +63,15 @@ public final class Logging {
         // This logger reports streams that fail because a peer or client disconnected. The stream's owner logs that
         // where it matters.
         context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
-        for (var stream : streams) root.addAppender(appender(context, stream, settings));
+        streams.forEach((output, stream) -> root.addAppender(appender(context, output, stream, settings)));
     }
 
     private static OutputStreamAppender<ILoggingEvent> appender(
-            LoggerContext context, OutputStream stream, LogSettings settings) {
+            LoggerContext context, String output, OutputStream stream, LogSettings settings) {
         Encoder<ILoggingEvent> encoder = settings.console() ? new ConsoleEncoder() : new JsonEncoder();
+        if (output.equals(LogSettings.JOURNAL) && JournalEncoder.isStandardErrorTheJournal()) {
+            encoder = new JournalEncoder(encoder);
+        }
         encoder.setContext(context);
         encoder.start();
         var appender = new OutputStreamAppender<ILoggingEvent>();
@@ -85,7 +88,7 @@ public final class Logging {
 
     private static OutputStream open(String output, LogSettings settings) throws IOException {
         return switch (output) {
-            case "default", "stderr" -> new StandardStream(FileDescriptor.err);
+            case "default", "stderr", LogSettings.JOURNAL -> new StandardStream(FileDescriptor.err);
             case "stdout" -> new StandardStream(FileDescriptor.out);
             default ->
                 settings.rotation().isPresent()

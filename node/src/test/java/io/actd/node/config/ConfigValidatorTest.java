@@ -3,6 +3,7 @@ package io.actd.node.config;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.node.flag.CommandLine;
@@ -18,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the exact error messages of spec operations.md §4. */
 class ConfigValidatorTest {
@@ -70,7 +72,6 @@ class ConfigValidatorTest {
                 // V19, V21
                 "--enable-distributed-tracing --distributed-tracing-sampling-rate=-1|distributed tracing configurition is not valid: (sampling rate -1 is not within 0 and 1000000)",
                 "--compact-hash-check-time=0|--compact-hash-check-time must be >0 (set to 0s)",
-                "--feature-gates=LeaseCheckpointPersist=false|feature gate LeaseCheckpoint without LeaseCheckpointPersist is not supported: checkpoints are always persisted",
                 "--feature-gates=LeaseCheckpoint=false,LeaseCheckpointPersist=true|enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
                 // limits
                 "--max-request-bytes=0|--max-request-bytes must be >0 (set to 0)",
@@ -91,6 +92,7 @@ class ConfigValidatorTest {
                 "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA --tls-max-version=TLS1.2|--cipher-suites names no TLS 1.2 suite that this JVM supports, and --tls-max-version excludes TLS 1.3",
                 "--cert-file=x|KeyFile and CertFile must both be present[key: , cert: x]",
                 "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b|--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive",
+                "--client-cert-allowed-cn=a --client-cert-allowed-hostname=b|--client-cert-allowed-cn and --client-cert-allowed-hostname are mutually exclusive",
                 "--listen-peer-urls=https://127.0.0.1:1|cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented",
             })
     void invalidFlags_areRejected(String args, String text) {
@@ -144,6 +146,42 @@ class ConfigValidatorTest {
         assertEquals("default", identity.self().getName());
         assertEquals(List.of("http://localhost:2379"), identity.self().getClientURLsList());
         assertEquals(1, identity.members().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--snapshot-count=0",
+                "--snapshot-catchup-entries=0",
+                "--warning-unary-request-duration=0",
+                "--auto-compaction-retention=",
+                "--log-level=",
+                "--log-format="
+            })
+    void zeroOrEmptyValue_selectsTheDefault(String flag) throws Exception {
+        assertEquals(config("").storage(), config(flag).storage());
+        assertEquals(config("").observability(), config(flag).observability());
+        assertEquals(LogSettings.DEFAULT, LogSettings.from(settings(flag)));
+    }
+
+    @Test
+    void checkpointsWithoutPersistence_areAccepted() throws Exception {
+        assertEquals(
+                Duration.ofMinutes(5),
+                config("--feature-gates=LeaseCheckpointPersist=false").leaseCheckpointInterval());
+    }
+
+    @Test // V13
+    void rotationWithOneFileAndAStream_isAccepted() throws Exception {
+        assertTrue(LogSettings.from(settings("--enable-log-rotation --log-outputs=stderr,a"))
+                .rotation()
+                .isPresent());
+    }
+
+    @Test // OP-34
+    void etcdDefaultAsInitialCluster_followsTheName() throws Exception {
+        var cluster = InitialCluster.of(config("--name=a --initial-cluster=default=http://localhost:2380"));
+        assertEquals("a=http://localhost:2380", cluster.toString());
     }
 
     @Test // OP-34

@@ -140,17 +140,17 @@ class CommandLineTest {
         }
     }
 
-    @Test // OP-120: the flags of current and earlier kubeadm versions
-    void kubeadmFlags_areAccepted() throws Exception {
-        parse(
-                "--feature-gates=InitialCorruptCheck=true",
-                "--watch-progress-notify-interval=5s",
-                "--snapshot-count=10000",
-                "--listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379",
-                "--client-cert-auth=true",
-                "--peer-client-cert-auth=true",
-                "--initial-cluster=n=https://10.0.0.1:2380",
-                "--listen-metrics-urls=http://127.0.0.1:2381",
-                "--experimental-initial-corrupt-check=true");
+    @Test // OP-9
+    void deprecatedGateFlag_actsLikeItsGate() throws Exception {
+        var off = parse("--experimental-enable-lease-checkpoint=false").gates();
+        assertEquals(parse("--feature-gates=LeaseCheckpoint=false").gates(), off);
+        var both = parse("--feature-gates=CompactHashCheck=false", "--experimental-compact-hash-check-enabled");
+        assertEquals(false, both.gates().get(FeatureGate.CompactHashCheck));
+    }
+
+    @Test
+    void initialClusterWithEmptyElements_isAccepted() throws Exception {
+        var cluster = parse("--initial-cluster=,a=http://a:1,,b=http://b:1,").urlMap("initial-cluster");
+        assertEquals(List.of("a", "b"), List.copyOf(cluster.keySet()));
     }
 }
