@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>actd-pekko</artifactId>
   <name>actd pekko</name>
-  <description>For Pekko applications: leases, the start of a cluster, discovery</description>
+  <description>For Pekko applications: leases, the start of a cluster, discovery, watches and elections</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
@@ -15,6 +15,8 @@
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-coordination_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_${scala.binary.version}</artifactId><version>1.2.1</version><scope>provided</scope></dependency>

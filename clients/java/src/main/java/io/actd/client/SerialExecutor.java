@@ -3,6 +3,8 @@ package io.actd.client;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Runs the callbacks of one watch or session in order, and not on network threads. */
@@ -16,6 +18,8 @@ final class SerialExecutor {
     private final Queue<Task> queue = new ArrayDeque<>();
     private boolean running;
     private long bytes;
+    /** What the next callback waits for. Only the thread that runs the callbacks uses it. */
+    private CompletableFuture<?> ready = CompletableFuture.completedFuture(null);
 
     /**
      * @param onEmpty runs whenever the queue has been drained
@@ -39,8 +43,17 @@ final class SerialExecutor {
         return queuedBytes;
     }
 
+    /** Called by a callback, to delay the next one until the stage completes. No thread waits. */
+    void suspendUntil(CompletionStage<?> stage) {
+        ready = stage.toCompletableFuture();
+    }
+
     private void run() {
         while (true) {
+            if (!ready.isDone()) {
+                ready.whenCompleteAsync((result, failure) -> run(), executor);
+                return;
+            }
             Task task;
             synchronized (this) {
                 task = queue.poll();

@@ -2,6 +2,8 @@ package io.actd.client;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Receives the changes of watched keys: each change exactly once, in revision order, one call at a time. A listener may
@@ -25,6 +27,25 @@ public interface WatchListener {
     default void onResync(Result.GetResult snapshot) {
         snapshot.keyValues().forEach(keyValue -> onChange(new Change(keyValue, false, null)));
     }
+
+    /**
+     * Whether the listener accepts {@link #onResync}. If not, the watch fails instead: with {@link CompactedException}, or
+     * with the status {@code DATA_LOSS} if the store was restored from a backup.
+     */
+    default boolean acceptsResync() {
+        return true;
+    }
+
+    /**
+     * Backpressure without blocking: after each call, the next one waits for the stage that this returns. The client
+     * buffers about 16 MiB of changes meanwhile, and reads later ones from the store's history.
+     */
+    default CompletionStage<?> ready() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Called when the watch ends because its {@link Store} was closed. It does not wait for other calls. */
+    default void onClientClosed() {}
 
     /** Called when the connection is lost. The watch resumes by itself and misses no change. */
     default void onDisconnected(String reason) {}

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchMultiplexer {
     private static final long INITIAL_BACKOFF_MILLIS = 20;
     private static final int MAX_BACKOFF_SHIFT = 6;
+    private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     private final ActiveCalls calls;
     private final RpcClient rpc;
@@ -188,8 +189,7 @@ final class WatchMultiplexer {
         long previousClusterId = watcher.clusterId;
         watcher.clusterId = header.getClusterId();
         if (previousClusterId != 0 && watcher.clusterId != 0 && watcher.clusterId != previousClusterId) {
-            removeFromStream(watcher);
-            resync(watcher);
+            onRollback(watcher);
         } else if (header.getRevision() < watcher.highestSeenRevision) {
             checkForRollback(watcher, watcher.id, watcher.highestSeenRevision);
         } else {
@@ -212,13 +212,26 @@ final class WatchMultiplexer {
                 if (failure != null) {
                     retryLater(() -> checkForRollback(watcher, id, reached));
                 } else if (result.revision() < reached) {
-                    removeFromStream(watcher);
-                    resync(watcher);
+                    onRollback(watcher);
                 } else {
                     markCreated(watcher);
                 }
             }
         });
+    }
+
+    private void onRollback(WatchState watcher) {
+        removeFromStream(watcher);
+        resyncOrFail(watcher, new StoreException("the store was restored from a backup or recreated", "DATA_LOSS"));
+    }
+
+    private void resyncOrFail(WatchState watcher, StoreException cause) {
+        if (watcher.listener.acceptsResync()) {
+            resync(watcher);
+        } else {
+            all.remove(watcher);
+            watcher.fail(cause);
+        }
     }
 
     private void retryLater(Runnable work) {
@@ -229,7 +242,7 @@ final class WatchMultiplexer {
         String reason = ErrorClassifier.stripGoPrefix(message.getCancelReason());
         boolean login = ErrorClassifier.classify(Status.UNKNOWN.withDescription(reason)) == Action.LOGIN;
         if (message.getCompactRevision() != 0) {
-            resync(watcher);
+            resyncOrFail(watcher, new CompactedException(COMPACTED, "OUT_OF_RANGE", message.getCompactRevision()));
         } else if (login && calls.authToken().isEnabled()) {
             if (stream != null) stream.restart();
         } else {
@@ -274,7 +287,7 @@ final class WatchMultiplexer {
 
     /** Called when the listener's queue is drained. Recreates the watch if it was paused for backpressure. */
     synchronized void onListenerCaughtUp(WatchState watcher) {
-        if (watcher.isBackpressured() && !watcher.closed) create(watcher);
+        if (watcher.onQueueDrained() && !watcher.closed) create(watcher);
     }
 
     synchronized void close(WatchState watcher) {
@@ -308,7 +321,8 @@ final class WatchMultiplexer {
         closed = true;
         for (var watcher : all) {
             watcher.closed = true;
-            watcher.created.completeExceptionally(ActiveCalls.closedException());
+            if (!watcher.created.completeExceptionally(ActiveCalls.closedException()))
+                executor.execute(watcher.listener::onClientClosed);
         }
         all.clear();
         if (stream != null) stream.abort("closed");

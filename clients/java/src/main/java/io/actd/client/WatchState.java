@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one watch: the next revision to receive, and the changes queued for its listener.
@@ -29,7 +30,7 @@ final class WatchState implements Watch {
     final Keys keys;
     final boolean withPrevious;
     final CompletableFuture<Watch> created = new CompletableFuture<>();
-    private final WatchListener listener;
+    final WatchListener listener;
     private final WatchMultiplexer watches;
     private final SerialExecutor callbacks;
 
@@ -100,22 +101,29 @@ final class WatchState implements Watch {
         incompleteChanges = new ArrayList<>(incompleteChanges.subList(whole, incompleteChanges.size()));
         nextRevision = batch.getLast().revision() + 1;
         long bytes = 0;
-        for (var change : batch)
-            bytes += CHANGE_OVERHEAD_BYTES
-                    + change.key().length()
-                    + change.keyValue().value().length();
+        for (var change : batch) bytes += CHANGE_OVERHEAD_BYTES + bytes(change.keyValue()) + bytes(change.previous());
         queueFull = enqueue(bytes, () -> listener.onChange(batch)) > MAX_QUEUED_BYTES;
         paused = queueFull;
     }
 
-    /** Whether the watch is off the stream because its listener lags behind. */
-    boolean isBackpressured() {
-        return queueFull && paused;
+    private static long bytes(@Nullable KeyValue keyValue) {
+        return keyValue == null
+                ? 0
+                : (long) keyValue.key().length() + keyValue.value().length();
+    }
+
+    /** Notes that the queue is drained. Returns whether the watch was off the stream because it was full. */
+    boolean onQueueDrained() {
+        boolean wasFull = queueFull;
+        queueFull = false;
+        return wasFull;
     }
 
     private long enqueue(long bytes, Runnable event) {
         return callbacks.add(bytes, () -> {
-            if (!closed) event.run();
+            if (closed) return;
+            event.run();
+            callbacks.suspendUntil(listener.ready());
         });
     }
 
