@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster of a test class. It starts with an empty store and is stopped after the last test of the class. */
 public final class ActdCluster {
@@ -17,6 +19,8 @@ public final class ActdCluster {
 
     private final Path dir;
     private final List<ActdMember> members = new ArrayList<>();
+    private int replacements;
+    private @Nullable Store sharedClient;
 
     ActdCluster(ServerLauncher launcher, int size, Path dir) throws IOException {
         this.dir = dir;
@@ -28,7 +32,7 @@ public final class ActdCluster {
         }
     }
 
-    /** Starts all members concurrently, because bootstrapping a cluster needs all of them. */
+    /** Starts all dead members concurrently, because bootstrapping a cluster needs all of them. */
     CompletableFuture<Void> start() {
         return CompletableFuture.allOf(members.stream()
                 .map(member -> CompletableFuture.runAsync(
@@ -41,6 +45,34 @@ public final class ActdCluster {
     public void restart() {
         members.forEach(ActdMember::kill);
         start().join();
+    }
+
+    /**
+     * Ends all partitions and pauses, and restarts the killed members with their data. Returns when there is a leader
+     * and every member serves clients. {@link ActdTest} calls this after each test.
+     */
+    public void heal() {
+        if (members.stream().noneMatch(ActdMember::isDisturbed)) return;
+        members.forEach(ActdMember::heal);
+        start().join();
+        leader();
+        for (var member : members) member.awaitServing(LEADER_TIMEOUT);
+    }
+
+    /** {@link Server#administrativeState} of the member that has applied the most entries. */
+    String administrativeState() {
+        return members.stream()
+                .map(ActdMember::administrativeState)
+                .max(Comparator.comparingLong(ActdMember.AdministrativeState::appliedIndex))
+                .orElseThrow()
+                .text();
+    }
+
+    /** Replaces the cluster by an empty one with the same URLs. */
+    void replace() {
+        var token = "replacement" + ++replacements;
+        for (var member : members) member.discardData(dir, token);
+        heal();
     }
 
     /**
@@ -75,6 +107,16 @@ public final class ActdCluster {
     /** A new client, to be closed by the caller. */
     public Store connect() {
         return Store.connect(Settings.of(endpoints()).withTimeout(Duration.ofSeconds(20)));
+    }
+
+    /** The client that tests get as a parameter; a new one if a test has closed the last. */
+    synchronized Store sharedClient() {
+        if (sharedClient == null || sharedClient.isClosed()) sharedClient = connect();
+        return sharedClient;
+    }
+
+    synchronized void closeSharedClient() {
+        if (sharedClient != null) sharedClient.close();
     }
 
     Path dir() {

@@ -1,8 +1,12 @@
 package io.actd.junit5;
 
+import static java.util.Objects.requireNonNull;
+
 import io.actd.client.Store;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -10,8 +14,10 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** The JUnit extension of {@link ActdTest}. */
-final class ActdExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
+final class ActdExtension
+        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(ActdExtension.class);
+    private static final String STATE_BEFORE_TEST = "administrative state";
 
     /** A nested class without the annotation shares the cluster of its enclosing class. */
     private static boolean isNested(ExtensionContext context) {
@@ -36,16 +42,33 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
                 .orElseThrow();
         var cluster = clusters(context).start(wanted.members());
         context.getStore(NAMESPACE).put(ActdCluster.class, cluster);
-        context.getStore(NAMESPACE).put(Store.class, cluster.connect());
+    }
+
+    private static ActdCluster cluster(ExtensionContext context) {
+        return requireNonNull(context.getStore(NAMESPACE).get(ActdCluster.class, ActdCluster.class));
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        context.getStore(NAMESPACE).put(STATE_BEFORE_TEST, cluster(context).administrativeState());
+    }
+
+    /** Reverting an administrative change can need a password or a quorum that the test has taken away. */
+    @Override
+    public void afterEach(ExtensionContext context) {
+        var cluster = cluster(context);
+        var before = context.getStore(NAMESPACE).get(STATE_BEFORE_TEST); // null if an earlier extension has failed
+        if (before == null || before.equals(cluster.administrativeState())) cluster.heal();
+        else cluster.replace();
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
         if (isNested(context)) return;
-        var store = context.getStore(NAMESPACE).remove(Store.class, Store.class);
-        if (store != null) store.close();
         var cluster = context.getStore(NAMESPACE).remove(ActdCluster.class, ActdCluster.class);
-        if (cluster != null) clusters(context).stop(cluster);
+        if (cluster == null) return;
+        cluster.closeSharedClient();
+        clusters(context).stop(cluster);
     }
 
     @Override
@@ -57,6 +80,7 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         start(context); // with one instance for all tests, the constructor runs before beforeAll
-        return context.getStore(NAMESPACE).get(parameter.getParameter().getType());
+        var cluster = cluster(context);
+        return parameter.getParameter().getType() == Store.class ? cluster.sharedClient() : cluster;
     }
 }

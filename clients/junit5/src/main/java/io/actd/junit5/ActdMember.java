@@ -1,5 +1,8 @@
 package io.actd.junit5;
 
+import io.actd.client.AccessDeniedException;
+import io.actd.client.Settings;
+import io.actd.client.Store;
 import io.actd.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,11 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /** One member of the test cluster, with methods that inject faults. */
 public final class ActdMember {
+    /** {@link Server#administrativeState} at a log index. */
+    record AdministrativeState(long appliedIndex, String text) {}
+
     private final ServerLauncher launcher;
     private final Map<String, String> flags;
     private final TcpProxy clients;
     private @Nullable Server server;
     private boolean partitioned;
+    /** Whether a fault was injected since the member was last seen to serve clients. */
+    private boolean disturbed;
+
+    private AdministrativeState lastKnown = new AdministrativeState(0, "");
     private CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
     ActdMember(ServerLauncher launcher, String name, String peerUrl, String cluster, Path dir) throws IOException {
@@ -56,7 +66,39 @@ public final class ActdMember {
         return partitioned;
     }
 
+    synchronized boolean isDisturbed() {
+        return disturbed;
+    }
+
+    /** The current state, or that at the time of the kill. */
+    synchronized AdministrativeState administrativeState() {
+        if (server != null) lastKnown = new AdministrativeState(server.appliedIndex(), server.administrativeState());
+        return lastKnown;
+    }
+
+    /** Kills the member. Its next start has an empty data directory, and bootstraps the cluster with that token. */
+    synchronized void discardData(Path dir, String clusterToken) {
+        kill();
+        flags.put(
+                "data-dir", dir.resolve(flags.get("name") + "-" + clusterToken).toString());
+        flags.put("initial-cluster-token", clusterToken);
+    }
+
+    /** Waits for a linearizable read, which shows that the member follows the current leader and has caught up. */
+    void awaitServing(Duration timeout) {
+        try (var client = Store.connect(Settings.of(url()).withTimeout(timeout))) {
+            client.get("ready");
+        } catch (AccessDeniedException e) {
+            // authentication is enabled, and the member has responded
+        }
+        synchronized (this) {
+            disturbed = false;
+        }
+    }
+
+    /** Starts the member, unless it is running. */
     synchronized void start() {
+        if (server != null) return;
         stopping.join();
         var started = launcher.start(flags);
         clients.redirectTo(started.url());
@@ -69,6 +111,8 @@ public final class ActdMember {
     public synchronized void kill() {
         var killed = server;
         if (killed == null) return;
+        administrativeState();
+        disturbed = true;
         server = null;
         killed.setPartitioned(true);
         unchecked(clients::rejectConnections);
@@ -99,6 +143,7 @@ public final class ActdMember {
 
     /** Partitions the member from its peers; clients can still reach it. */
     public synchronized void partition() {
+        disturbed = true;
         partitioned = true;
         if (server != null) server.setPartitioned(true);
     }
@@ -111,6 +156,7 @@ public final class ActdMember {
     }
 
     synchronized void advanceClock(Duration time) {
+        disturbed = true;
         if (server != null) server.advanceClock(time);
     }
 

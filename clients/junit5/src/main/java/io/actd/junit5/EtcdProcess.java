@@ -55,6 +55,17 @@ final class EtcdProcess implements Server {
     }
 
     @Override
+    public long appliedIndex() {
+        return 0;
+    }
+
+    /** Not observable without credentials and a quorum, so a cluster of etcd processes is never replaced. */
+    @Override
+    public String administrativeState() {
+        return "";
+    }
+
+    @Override
     public void setPartitioned(boolean partitioned) {
         paused = partitioned;
         process.signal(partitioned ? "STOP" : "CONT");

@@ -8,6 +8,11 @@ interface Server {
 
     boolean isLeader();
 
+    long appliedIndex();
+
+    /** The membership, the alarms and whether authentication is enabled, as a text to compare. */
+    String administrativeState();
+
     void setPartitioned(boolean partitioned);
 
     void advanceClock(Duration time);

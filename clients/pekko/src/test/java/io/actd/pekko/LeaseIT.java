@@ -172,7 +172,6 @@ class LeaseIT {
         assertTrue(done(lease(one, "d", "owner").acquire()));
         cluster.leader().kill();
         assertTrue(done(lease(one, "e", "owner").acquire()));
-        for (var member : cluster.members()) if (member != cluster.leader()) member.restart();
     }
 
     @Test

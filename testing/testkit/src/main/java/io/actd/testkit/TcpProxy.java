@@ -84,7 +84,7 @@ public final class TcpProxy implements AutoCloseable {
 
     /** Holds all bytes back, as if the server were frozen, and delivers them later. */
     public void pause() {
-        resumed = new CountDownLatch(1);
+        if (resumed.getCount() == 0) resumed = new CountDownLatch(1);
     }
 
     /** Delivers the bytes that were held back, and everything after them. */

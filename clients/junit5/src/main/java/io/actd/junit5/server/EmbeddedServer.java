@@ -13,6 +13,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.state.LeaseView.LeaseInfo;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +69,22 @@ public final class EmbeddedServer {
     /** Whether the member is the leader. */
     public boolean isLeader() {
         return node.isLeader();
+    }
+
+    /** The index of the last log entry that the member has applied. */
+    public long appliedIndex() {
+        return node.member().state().appliedIndex();
+    }
+
+    /** The membership, the alarms and whether authentication is enabled, as a text to compare. */
+    public String administrativeState() {
+        var state = node.member().state();
+        var members = state.members().all().stream()
+                .map(member -> member.getID() + " " + member.getPeerURLsList())
+                .sorted()
+                .toList();
+        return members + " " + state.alarms().any(AlarmType.NOSPACE) + " "
+                + state.alarms().any(AlarmType.CORRUPT) + " " + state.auth().enabled();
     }
 
     /** With {@code true}, drops all messages from and to other members; with {@code false}, stops doing so. */

@@ -1,0 +1,73 @@
+package io.actd.junit5;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.client.Store;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Each test leaves the cluster broken, and the next one needs every member. */
+@ActdTest(members = 3)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class HealingIT {
+    @BeforeEach
+    void writeThroughEveryMember(ActdCluster cluster, Store store) {
+        for (var member : cluster.members()) {
+            try (var client = Store.connect(member.url())) {
+                client.put("member", member.url());
+            }
+        }
+        store.put("shared", "client");
+    }
+
+    @RepeatedTest(2)
+    @Order(1)
+    void leaderKilled_isBackForTheNextTest(ActdCluster cluster, Store store) {
+        store.put("order/1", "open");
+        cluster.leader().kill();
+        assertEquals("open", store.get("order/1").orElseThrow().asString());
+    }
+
+    @Test
+    @Order(2)
+    void everyMemberAndTheClientBroken_areBackForTheNextTest(ActdCluster cluster, Store store) {
+        cluster.members().get(0).kill();
+        cluster.members().get(1).partition();
+        cluster.members().get(2).pause();
+        store.close();
+    }
+
+    @Test
+    @Order(3)
+    void healed_keepsData(ActdCluster cluster, Store store) throws IOException {
+        assertTrue(store.get("order/1").isPresent());
+        post(cluster, "auth/user/add", "{\"name\": \"root\", \"options\": {\"no_password\": true}}");
+        post(cluster, "auth/user/grant", "{\"user\": \"root\", \"role\": \"root\"}");
+        post(cluster, "auth/enable", "{}");
+    }
+
+    @Test
+    @Order(4)
+    void authenticationWasEnabled_clusterIsEmpty(Store store) {
+        assertTrue(store.get("order/1").isEmpty());
+    }
+
+    private static void post(ActdCluster cluster, String path, String json) throws IOException {
+        var url = URI.create(cluster.leader().url() + "/v3/" + path).toURL();
+        var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
+        assertEquals(200, connection.getResponseCode());
+        connection.disconnect();
+    }
+}
