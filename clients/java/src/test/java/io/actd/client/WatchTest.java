@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -102,7 +103,7 @@ class WatchTest extends ServerTest {
             store.compact(store.put("b/3", "3"));
             proxy.acceptConnections();
             assertEquals("resumed", listener.next());
-            assertEquals("copy of 2", listener.next());
+            assertEquals("resync of 2", listener.next());
             store.put("b/4", "4");
             assertEquals("b/4=4", listener.next());
         }
@@ -130,11 +131,38 @@ class WatchTest extends ServerTest {
                 }
                 proxy.redirectTo(next.url());
                 proxy.acceptConnections();
-                assertEquals("copy of 1", listener.next());
+                assertEquals("resync of 1", listener.next());
                 assertEquals("resumed", listener.next());
                 client.put("f/3", "new");
                 assertEquals("f/3=new", listener.next());
             }
+        }
+    }
+
+    @Test
+    void storeReplacedAndResyncRefused_watchFails(@TempDir Path dir) throws Exception {
+        var failure = new CompletableFuture<StoreException>();
+        var listener = new WatchListener() {
+            @Override
+            public void onChange(Change change) {}
+
+            @Override
+            public boolean acceptsResync() {
+                return false;
+            }
+
+            @Override
+            public void onError(StoreException cause) {
+                failure.complete(cause);
+            }
+        };
+        try (var other = begin(dir, "http://127.0.0.1:2");
+                var proxy = new TcpProxy(server.url());
+                var client = Store.connect(proxy.url());
+                var watch = client.watch(prefix("refused/"), listener)) {
+            proxy.redirectTo(other.url());
+            proxy.disconnect();
+            assertEquals("DATA_LOSS", failure.get(20, TimeUnit.SECONDS).status());
         }
     }
 
