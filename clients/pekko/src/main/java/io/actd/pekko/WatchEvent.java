@@ -11,6 +11,7 @@ public sealed interface WatchEvent {
 
     /** All watched keys that exist at a revision, in key order. They replace everything that earlier events reported. */
     record Snapshot(List<KeyValue> keyValues, long revision) implements WatchEvent {
+        /** Copies the list. */
         public Snapshot {
             keyValues = List.copyOf(keyValues);
         }
@@ -18,6 +19,7 @@ public sealed interface WatchEvent {
 
     /** All changes that one revision, such as a transaction, made to the watched keys. */
     record Changed(List<Change> changes, long revision) implements WatchEvent {
+        /** Copies the list. */
         public Changed {
             changes = List.copyOf(changes);
         }
