@@ -28,6 +28,7 @@ final class FaultInjectingMember implements MemberApi {
     private volatile boolean leaderless;
     private volatile long memberId;
     private final AtomicReference<@Nullable Command> missing = new AtomicReference<>();
+    private final AtomicReference<@Nullable Command> overtaking = new AtomicReference<>();
     private final AtomicBoolean leaderChanges = new AtomicBoolean();
 
     FaultInjectingMember(MemberApi member) {
@@ -45,6 +46,11 @@ final class FaultInjectingMember implements MemberApi {
      */
     void delayUntilNextRead(Command command) {
         missing.set(command);
+    }
+
+    /** Puts this command into the log just ahead of the next proposal. */
+    void overtakeNextProposal(Command command) {
+        overtaking.set(command);
     }
 
     /** Makes the next linearizable read fail with a leader change. */
@@ -69,7 +75,9 @@ final class FaultInjectingMember implements MemberApi {
 
     @Override
     public void propose(Command command, ResponseCallback callback) {
+        var first = overtaking.getAndSet(null);
         if (leaderless) callback.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
+        else if (first != null) member.propose(first, outcome -> member.propose(command, callback));
         else member.propose(command, callback);
     }
 

@@ -50,7 +50,10 @@ public final class AccessControl {
                 var user = member.state().tokens().use(token, simple.ttl());
                 yield user == null ? null : new AuthInfo(user, auth.revision());
             }
-            case JwtTokenProvider jwt -> jwt.verify(token);
+            case JwtTokenProvider jwt -> {
+                var claims = jwt.verify(token);
+                yield claims == null ? null : claims.identityIn(auth);
+            }
             case TokenProvider.None none -> null;
         };
     }
@@ -68,11 +71,22 @@ public final class AccessControl {
 
     /** Runs the check for the caller. Returns the error, or null if the request is allowed. */
     public @Nullable EtcdError authorize(Caller caller, Check check) {
-        if (!member.state().auth().enabled()) return null;
-        var authenticate = authenticate(caller);
-        return authenticate == null
-                ? EtcdError.INVALID_AUTH_TOKEN
-                : check.apply(member.state().checks(authenticate));
+        while (true) {
+            var before = member.state().auth();
+            if (!before.enabled()) return null;
+            var identity = authenticate(caller);
+            if (identity == null) return tokenError(caller);
+            var error = check.apply(member.state().checks(identity));
+            // A change between the two steps makes any identity old.
+            if (error != EtcdError.AUTH_OLD_REVISION || member.state().auth() == before) return error;
+        }
+    }
+
+    /** Returns why the caller's token is not accepted. For a genuine JWT, that is the error which etcd gives on key access. */
+    private EtcdError tokenError(Caller caller) {
+        var token = caller.token();
+        boolean genuine = token != null && config.tokens() instanceof JwtTokenProvider jwt && jwt.verify(token) != null;
+        return genuine ? EtcdError.AUTH_OLD_REVISION : EtcdError.INVALID_AUTH_TOKEN;
     }
 
     /** Returns the error if the caller lacks the permission, otherwise null. */
@@ -122,7 +136,7 @@ public final class AccessControl {
         Runnable retry = () -> {
             var retried = authenticate(caller);
             if (retried != null) then.accept(retried);
-            else callback.complete(Outcome.failure(EtcdError.INVALID_AUTH_TOKEN));
+            else callback.complete(Outcome.failure(tokenError(caller)));
         };
         afterTokenApplied(caller, retry, authorize -> callback.complete(Outcome.failure(authorize)));
     }
@@ -157,8 +171,8 @@ public final class AccessControl {
         return switch (config.tokens()) {
             case TokenProvider.Simple simple -> isSimpleTokenAhead(token);
             case JwtTokenProvider jwt -> {
-                var authenticate = jwt.verify(token);
-                yield authenticate != null && Long.compareUnsigned(authenticate.authRevision(), auth.revision()) > 0;
+                var claims = jwt.verify(token);
+                yield claims != null && Long.compareUnsigned(claims.login().authRevision(), auth.revision()) > 0;
             }
             case TokenProvider.None none -> false;
         };

@@ -3,6 +3,7 @@ package io.actd.grpc.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.actd.persistence.state.AuthInfo;
+import io.actd.persistence.state.UserDigest;
 import io.jsonwebtoken.Claims;
 import io.jsonwebtoken.JwtException;
 import io.jsonwebtoken.JwtParser;
@@ -14,20 +15,22 @@ import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues and verifies JSON Web Tokens. A token carries its user, auth revision and expiry time, so members need not
+ * Issues and verifies JSON Web Tokens. A token carries its {@link JwtClaims} and expiry time, so members need not
  * store it (spec A-23). Any process with the public key can verify it. Thread-safe.
  */
 public final class JwtTokenProvider implements TokenProvider {
     private static final String USER = "username";
     private static final String REVISION = "revision";
+    private static final String PASSWORD_DIGEST = "password_digest";
+    private static final String PERMISSIONS_DIGEST = "permissions_digest";
 
     /** Verifying a signature takes up to a hundred times as long as a Get, so valid tokens are cached. */
     private static final long CACHE_BYTES =
             Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 100);
 
-    private static final int ENTRY_OVERHEAD_BYTES = 200;
+    private static final int ENTRY_OVERHEAD_BYTES = 450;
 
-    private record VerifiedToken(AuthInfo info, long expiresAtMillis) {}
+    private record VerifiedToken(JwtClaims claims, long expiresAtMillis) {}
 
     private final SecureDigestAlgorithm<Key, ?> algorithm;
     private final @Nullable Key signingKey;
@@ -37,7 +40,7 @@ public final class JwtTokenProvider implements TokenProvider {
             .executor(Runnable::run)
             .maximumWeight(CACHE_BYTES)
             .weigher((String token, VerifiedToken verified) ->
-                    token.length() + 2 * verified.info.user().length() + ENTRY_OVERHEAD_BYTES)
+                    token.length() + 2 * verified.claims.login().user().length() + ENTRY_OVERHEAD_BYTES)
             .build();
 
     /**
@@ -60,7 +63,7 @@ public final class JwtTokenProvider implements TokenProvider {
                 .keyLocator(header -> verificationKey)
                 .build();
         try {
-            if (signingKey != null) parser.parseSignedClaims(sign("", 0, signingKey));
+            if (signingKey != null) parser.parseSignedClaims(sign(new JwtClaims(AuthInfo.ANONYMOUS, null), signingKey));
         } catch (JwtException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -72,43 +75,49 @@ public final class JwtTokenProvider implements TokenProvider {
     }
 
     /**
-     * Returns a signed token for the user.
+     * Returns a signed token with these claims.
      *
-     * @param authRevision the auth revision at which the password was checked
      * @throws IllegalStateException unless {@link #canIssue}
      */
-    public String issue(String user, long authRevision) {
+    public String issue(JwtClaims claims) {
         if (signingKey == null) throw new IllegalStateException("no key to sign with");
-        return sign(user, authRevision, signingKey);
+        return sign(claims, signingKey);
     }
 
-    private String sign(String user, long authRevision, Key key) {
-        return Jwts.builder()
-                .claim(USER, user)
-                .claim(REVISION, authRevision)
-                .expiration(new Date(System.currentTimeMillis() + ttl.toMillis()))
+    private String sign(JwtClaims claims, Key key) {
+        var token = Jwts.builder()
+                .claim(USER, claims.login().user())
+                .claim(REVISION, claims.login().authRevision());
+        var digest = claims.digest();
+        if (digest != null)
+            token.claim(PASSWORD_DIGEST, digest.password()).claim(PERMISSIONS_DIGEST, digest.permissions());
+        return token.expiration(new Date(System.currentTimeMillis() + ttl.toMillis()))
                 .signWith(key, algorithm)
                 .compact();
     }
 
-    /** Returns the identity in the token, or null if the token is invalid or has expired. */
-    public @Nullable AuthInfo verify(String token) {
+    /** Returns the claims of the token, or null if the token is invalid or has expired. */
+    public @Nullable JwtClaims verify(String token) {
         var verified = cache.getIfPresent(token);
         if (verified == null) {
             verified = parse(token);
             if (verified == null) return null;
             cache.put(token, verified);
         }
-        return System.currentTimeMillis() < verified.expiresAtMillis ? verified.info : null;
+        return System.currentTimeMillis() < verified.expiresAtMillis ? verified.claims : null;
     }
 
     private @Nullable VerifiedToken parse(String token) {
         try {
             Claims claims = parser.parseSignedClaims(token).getPayload();
             var expiration = claims.getExpiration();
+            var digest = claims.get(PASSWORD_DIGEST) instanceof String password
+                            && claims.get(PERMISSIONS_DIGEST) instanceof String permissions
+                    ? new UserDigest(password, permissions)
+                    : null;
             return claims.get(USER) instanceof String user && claims.get(REVISION) instanceof Number revision
                     ? new VerifiedToken(
-                            new AuthInfo(user, revision.longValue()),
+                            new JwtClaims(new AuthInfo(user, revision.longValue()), digest),
                             expiration == null ? Long.MAX_VALUE : expiration.getTime())
                     : null;
         } catch (JwtException | IllegalArgumentException e) {

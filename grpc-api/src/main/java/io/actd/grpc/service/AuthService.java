@@ -10,12 +10,14 @@ import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
 import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.auth.AuthConfig;
+import io.actd.grpc.auth.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.auth.PasswordHasher;
 import io.actd.grpc.auth.TokenProvider;
 import io.actd.grpc.call.Requires;
 import io.actd.grpc.call.UnaryCall;
 import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.AuthInfo;
 import io.actd.persistence.state.AuthState;
 import io.actd.persistence.state.Command;
 import io.actd.protocol.EtcdError;
@@ -303,7 +305,7 @@ public final class AuthService implements Auth {
                 passwords.run(call, () -> {
                     if (PasswordHasher.matches(
                             request.getPassword(), user.getPassword().toStringUtf8())) {
-                        issueToken(request, auth.revision(), call, attempt);
+                        issueToken(request, auth, call, attempt);
                     } else {
                         call.reject(EtcdError.AUTH_FAILED);
                     }
@@ -313,16 +315,19 @@ public final class AuthService implements Auth {
     }
 
     /**
-     * Issues a token. The password was checked at that auth revision; if the auth store has changed since, the login is
+     * Issues a token. The password was checked in that state; if the auth store has changed since, the login is
      * retried.
      */
-    private void issueToken(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
+    private void issueToken(AuthenticateRequest request, AuthState auth, UnaryCall call, int attempt) {
+        long authRevision = auth.revision();
         switch (tokens) {
             case TokenProvider.Simple simple -> proposeSimpleToken(request, authRevision, call, attempt);
             case JwtTokenProvider jwt -> {
+                var claims =
+                        new JwtClaims(new AuthInfo(request.getName(), authRevision), auth.digest(request.getName()));
                 boolean changed = member.state().auth().revision() != authRevision;
                 if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
-                else if (jwt.canIssue()) call.ok(token(jwt.issue(request.getName(), authRevision)));
+                else if (jwt.canIssue()) call.ok(token(jwt.issue(claims)));
                 else call.reject(EtcdError.VERIFY_ONLY_KEY);
             }
             case TokenProvider.None none -> call.reject(EtcdError.AUTH_FAILED);

@@ -9,6 +9,7 @@ import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.UnaryCall;
 import io.actd.persistence.state.AuthInfo;
 import io.actd.persistence.state.Command;
+import io.actd.persistence.state.DeferredResponse;
 import io.actd.persistence.state.HeapCost;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -20,6 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Turns requests into replicated commands: assigns an id, checks quota and size, and proposes. */
 public final class Proposer {
+    private static final int AUTH_ATTEMPTS = 10;
+
     private final ReadApi member;
     private final ProposalApi proposals;
     private final AccessControl access;
@@ -80,13 +83,49 @@ public final class Proposer {
      * rejecting them until it has applied the deactivation of the alarm.
      */
     public void propose(InternalRaftRequest request, Caller caller, ResponseCallback callback) {
-        if (!member.state().auth().enabled() || request.getHeader().getAuthRevision() != 0) {
-            propose(request, callback);
-            return;
-        }
-        access.identify(caller, callback, authInfo -> {
-            var header = headerFor(authInfo).setID(request.getHeader().getID());
-            propose(request.toBuilder().setHeader(header).build(), callback);
+        if (!member.state().auth().enabled()) propose(request, callback);
+        else if (request.getHeader().getAuthRevision() != 0) proposeAuthenticated(request, caller, callback, 1);
+        else
+            access.identify(
+                    caller,
+                    callback,
+                    authInfo -> proposeAuthenticated(
+                            withHeader(request, authInfo, request.getHeader().getID()), caller, callback, 1));
+    }
+
+    private static InternalRaftRequest withHeader(InternalRaftRequest request, AuthInfo authInfo, long requestId) {
+        return request.toBuilder()
+                .setHeader(headerFor(authInfo).setID(requestId))
+                .build();
+    }
+
+    /**
+     * Any change to users or roles that precedes the command in the log makes it fail without effect (spec A-24). It is then proposed
+     * again if the caller's credentials are still valid after that change.
+     */
+    private void proposeAuthenticated(
+            InternalRaftRequest request, Caller caller, ResponseCallback callback, int attempt) {
+        var header = request.getHeader();
+        propose(request, new ResponseCallback() {
+            @Override
+            public void complete(Outcome outcome) {
+                boolean old =
+                        outcome instanceof Outcome.Failure failure && failure.error() == EtcdError.AUTH_OLD_REVISION;
+                var now = old && attempt < AUTH_ATTEMPTS ? access.authenticate(caller) : null;
+                if (now != null
+                        && now.user().equals(header.getUsername())
+                        && now.authRevision() > header.getAuthRevision()) {
+                    proposeAuthenticated(
+                            withHeader(request, now, proposals.nextRequestId()), caller, callback, attempt + 1);
+                } else {
+                    callback.complete(outcome);
+                }
+            }
+
+            @Override
+            public Runnable prepare(DeferredResponse response) {
+                return callback.prepare(response);
+            }
         });
     }
 

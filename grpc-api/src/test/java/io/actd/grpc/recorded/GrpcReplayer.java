@@ -10,7 +10,10 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
+import io.actd.grpc.auth.JwtClaims;
+import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.state.AuthInfo;
 import io.actd.protocol.api.Rpc;
 import io.actd.protocol.election.Elections;
 import io.actd.protocol.health.HealthOuterClass;
@@ -24,6 +27,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -96,7 +100,10 @@ final class GrpcReplayer implements AutoCloseable {
     private void sign(JsonNode token) {
         var ttl = Duration.ofSeconds(token.get("seconds").asLong());
         var signed = Flags.tokens(text(token, "key"), true, ttl)
-                .issue(text(token, "username"), token.get("revision").asLong());
+                .issue(new JwtClaims(
+                        new AuthInfo(
+                                text(token, "username"), token.get("revision").asLong()),
+                        null));
         placeholders.bind(text(token, "word"), signed);
     }
 
@@ -129,8 +136,14 @@ final class GrpcReplayer implements AutoCloseable {
         compare(where, recorded(step), responses);
         if (text(step, "rpc").endsWith("/Authenticate") && status.isOk()) {
             var token = responses.get(0).get("token").asText();
-            tokens.put(step.get("request").get("name").asText(), token);
+            tokens.put(step.get("request").get("name").asText(), asIssuedByEtcd(token));
         }
+    }
+
+    /** Removes the digest from a JWT. {@code JwtValidityTest} covers the deliberate differences that it makes. */
+    private String asIssuedByEtcd(String token) {
+        if (!(flags.login().tokens() instanceof JwtTokenProvider jwt)) return token;
+        return jwt.issue(new JwtClaims(Objects.requireNonNull(jwt.verify(token)).login(), null));
     }
 
     private void expect(String where, JsonNode step) throws Exception {

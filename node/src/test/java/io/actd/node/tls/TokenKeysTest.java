@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.grpc.auth.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.persistence.state.AuthInfo;
+import io.actd.persistence.state.UserDigest;
 import io.actd.testkit.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,13 +48,14 @@ class TokenKeysTest {
         ca.write("own.pub", pair.getPublic());
         var signing = read(method, "", "own.key");
         assertTrue(signing.canIssue());
-        var token = signing.issue("alice", 7);
+        var claims = new JwtClaims(new AuthInfo("alice", 7), new UserDigest("a", "b"));
+        var token = signing.issue(claims);
         for (var name : new String[] {"own.pub", "own.crt"}) {
             var verifying = read(method, name, "");
             assertFalse(verifying.canIssue());
             assertEquals(signing.verify(token), verifying.verify(token));
         }
-        assertEquals(new AuthInfo("alice", 7), signing.verify(token));
+        assertEquals(claims, signing.verify(token));
     }
 
     @Test
@@ -61,7 +64,9 @@ class TokenKeysTest {
         // Signed by another library: {"username":"alice","revision":7}, without expiry.
         var foreign =
                 "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJ1c2VybmFtZSI6ImFsaWNlIiwicmV2aXNpb24iOjd9.eQaOTMd9xSfiZ5TJwvt3S_jZbZKqdvsyc1N6b4Iysvs";
-        assertEquals(new AuthInfo("alice", 7), read("HS256", "", "secret").verify(foreign));
+        assertEquals(
+                new JwtClaims(new AuthInfo("alice", 7), null),
+                read("HS256", "", "secret").verify(foreign));
     }
 
     @Test

@@ -5,7 +5,10 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.function.Function;
@@ -20,6 +23,8 @@ public final class AuthState {
     /** The name of the user that must exist, and of the role that has all permissions. */
     public static final String ROOT = "root";
 
+    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
+
     static final AuthState EMPTY = new AuthState(false, 1, emptyMap(), emptyMap(), 0);
 
     /**
@@ -30,6 +35,7 @@ public final class AuthState {
         final Role role;
         private volatile @Nullable KeyRanges read;
         private volatile @Nullable KeyRanges write;
+        private volatile byte @Nullable [] digest;
 
         RolePermissions(Role role) {
             this.role = role;
@@ -44,6 +50,12 @@ public final class AuthState {
         KeyRanges write() {
             var known = write;
             if (known == null) write = known = ranges(Permission.Type.WRITE);
+            return known;
+        }
+
+        byte[] digest() {
+            var known = digest;
+            if (known == null) digest = known = sha256().digest(role.toByteArray());
             return known;
         }
 
@@ -109,6 +121,28 @@ public final class AuthState {
     /** Returns the user with this name, or null if there is none. */
     public @Nullable User user(String name) {
         return find(users, name);
+    }
+
+    /** Returns the digest of the user with this name, or null if there is none. */
+    public @Nullable UserDigest digest(String name) {
+        var user = user(name);
+        if (user == null) return null;
+        var sha256 = sha256();
+        var password = sha256.digest(user.getPassword().toByteArray());
+        sha256.update(user.toBuilder().clearPassword().build().toByteArray());
+        for (var roleName : user.getRolesList()) {
+            var permissions = find(roles, roleName);
+            if (permissions != null) sha256.update(permissions.digest());
+        }
+        return new UserDigest(BASE64.encodeToString(password), BASE64.encodeToString(sha256.digest()));
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM must support SHA-256", e);
+        }
     }
 
     /** Returns the role with this name, or null if there is none. */
