@@ -41,7 +41,7 @@ public interface Backend extends AutoCloseable {
         return false;
     }
 
-    /** Returns the size on disk in bytes. The value may be about a second old. */
+    /** Returns the bytes that records take on disk, including deleted ones. The value may be about a second old. */
     long sizeBytes();
 
     /**

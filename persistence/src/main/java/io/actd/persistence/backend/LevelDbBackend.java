@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
@@ -63,6 +65,9 @@ public final class LevelDbBackend implements Backend {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long SIZE_CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** The engines' files that hold no records. They take hundreds of kilobytes even in an empty database. */
+    private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?");
+
     private record CachedSize(long bytes, long measuredNanos) {}
 
     private final StorageEngine engine;
@@ -72,7 +77,7 @@ public final class LevelDbBackend implements Backend {
     private final Disk disk;
     private final Duration closeTimeout;
     private final NativeResourceGuard guard = new NativeResourceGuard();
-    private volatile @Nullable CachedSize cachedSize;
+    private final AtomicReference<@Nullable CachedSize> cachedSize = new AtomicReference<>();
 
     private volatile List<String> syncedLogs = List.of();
 
@@ -244,6 +249,7 @@ public final class LevelDbBackend implements Backend {
                 if (sync && unsyncedBytes > 0) flushMemtable();
                 if (sync && bytes >= WRITE_BUFFER_BYTES && engine == StorageEngine.LEVELDB) writeAsTable(nativeBatch);
                 else db.write(nativeBatch, new WriteOptions().sync(sync));
+                addToCachedSize(bytes);
                 if (removes) hasDeletions = true;
                 if (sync) syncLogNames();
                 else unsyncedBytes += bytes;
@@ -294,16 +300,33 @@ public final class LevelDbBackend implements Backend {
         unsyncedBytes = 0;
     }
 
+    private void addToCachedSize(long bytes) {
+        cachedSize.updateAndGet(
+                known -> known == null ? null : new CachedSize(known.bytes + bytes, known.measuredNanos));
+    }
+
     @Override
     public long sizeBytes() {
-        var known = cachedSize;
+        var known = cachedSize.get();
         long now = clock.nanoTime();
         if (known != null && now - known.measuredNanos < SIZE_CACHE_TTL_NANOS) return known.bytes;
         var files = directory.listFiles();
-        long bytes =
-                files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
-        cachedSize = new CachedSize(bytes, now);
+        long bytes = files == null
+                ? 0
+                : Arrays.stream(files).mapToLong(this::recordBytes).sum();
+        cachedSize.set(new CachedSize(bytes, now));
         return bytes;
+    }
+
+    private long recordBytes(File file) {
+        if (BOOKKEEPING.matcher(file.getName()).matches() || file.isDirectory()) return 0;
+        if (engine != StorageEngine.LEVELDB || !file.getName().endsWith(LevelDbLogVerifier.SUFFIX))
+            return file.length();
+        try {
+            return LevelDbLogVerifier.writtenBytes(new SystemDisk(), file.toPath());
+        } catch (IOException e) {
+            return file.length(); // 0 if the log has just been deleted
+        }
     }
 
     /** Does nothing if disk space is low, because records are rewritten before the old tables are deleted. */
@@ -313,7 +336,7 @@ public final class LevelDbBackend implements Backend {
             try {
                 if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
                     db.compactRange(withPrefix(bucket, from), withPrefix(bucket, to));
-                    cachedSize = null;
+                    cachedSize.set(null);
                     if (engine == StorageEngine.LEVELDB && hasDeletions && sizeBytes() <= SMALL_BYTES) mergeAllTables();
                 }
                 return null;
@@ -336,7 +359,7 @@ public final class LevelDbBackend implements Backend {
             }
         }
         db.compactRange(BEFORE_ALL_KEYS, AFTER_ALL_KEYS);
-        cachedSize = null;
+        cachedSize.set(null);
     }
 
     /**

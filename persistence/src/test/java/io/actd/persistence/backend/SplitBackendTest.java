@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(StorageEngine.class)
 final class SplitBackendTest {
     private static final String BETWEEN = "backend-after-revisions";
+    private static final long ETCD_EMPTY_BYTES = 20_480;
     private static final byte[] FIRST = {};
 
     private final StorageEngine engine;
@@ -146,6 +147,34 @@ final class SplitBackendTest {
             backend.writeThrough(end);
             MvccStore.load(backend, environment, (key, id) -> {}, 1000).defragment(nanos -> {});
             assertTrue(backend.sizeBytes() < 1 << 20, backend.sizeBytes() + " bytes");
+        }
+    }
+
+    @Test
+    void almostEmptyStore_isSmallerThanEtcdsAlsoAfterRestartAndDefragment() {
+        for (int start = 1; start <= 3; start++) {
+            try (var backend = new BufferedBackend(open(), failpoints)) {
+                var record = new WriteBatch();
+                record.put(Bucket.CLUSTER, new byte[] {(byte) start}, new byte[] {1});
+                backend.writeThrough(record);
+                assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
+                MvccStore.load(backend, environment, (key, id) -> {}, 1000).defragment(nanos -> {});
+                assertTrue(backend.sizeBytes() < ETCD_EMPTY_BYTES, backend.sizeBytes() + " bytes");
+            }
+        }
+    }
+
+    @Test
+    void recordsThatAreOnlyInTheLog_countTowardsTheSize() {
+        var value = new byte[70_000];
+        new Random(1).nextBytes(value);
+        var record = new WriteBatch();
+        record.put(Bucket.LEASE, new byte[1], value);
+        try (var store = open()) {
+            store.write(record, true);
+            assertEquals(70_000, (double) store.sizeBytes(), 1000);
+            store.write(record, true);
+            assertEquals(140_000, (double) store.sizeBytes(), 1000);
         }
     }
 
