@@ -54,10 +54,16 @@ public interface MemberMetrics {
 
     default void watchers(int watchers, int slowWatchers, int streams) {}
 
-    default void compactedRecords(long records) {}
+    /** Records one batch of a compaction: the records that it deleted, and its duration. */
+    default void compactedBatch(long records, long nanos) {}
 
-    /** Records a finished compaction and its total duration. */
-    default void compacted(long nanos) {}
+    /** Records a finished compaction with its total duration, and the part of it spent on the key index. */
+    default void compacted(long nanos, long indexNanos) {}
+
+    /** Runs an automatic defragmentation, and records it. */
+    default void timeDefragmentation(Runnable defragmentation) {
+        defragmentation.run();
+    }
 
     /** Records the time between a heartbeat to a peer and its response. */
     default void roundTrip(long peer, long nanos) {}

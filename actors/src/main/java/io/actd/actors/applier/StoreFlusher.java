@@ -204,8 +204,11 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void onRemoveBatch() {
         var current = run;
         if (current == null) return;
-        if (current.step(pacing.batchRecords())) {
-            metrics.compactedRecords(pacing.batchRecords());
+        long startNanos = clock.nanoTime();
+        long removedBefore = current.removedRecords();
+        boolean unfinished = current.step(pacing.batchRecords());
+        metrics.compactedBatch(current.removedRecords() - removedBefore, clock.nanoTime() - startNanos);
+        if (unfinished) {
             timers.startSingleTimer(RemoveBatch.INSTANCE, pacing.pause());
         } else {
             getContext()
@@ -213,7 +216,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
                     .atInfo()
                     .addKeyValue("compact-revision", current.revision())
                     .log("finished scheduled compaction");
-            metrics.compacted(clock.nanoTime() - compactionStartNanos);
+            metrics.compacted(clock.nanoTime() - compactionStartNanos, current.indexNanos());
             defragmentIfNeeded();
             beginCompaction();
         }
@@ -227,7 +230,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (defragmenting || !state.store().isFragmented()) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
-                () -> state.maintenance().defragment(LockSupport::parkNanos),
+                () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(LockSupport::parkNanos)),
                 getContext().getExecutionContext());
         getContext().pipeToSelf(done, (none, failure) -> new Defragmented(failure));
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import io.actd.persistence.state.ResponseReader;
 import io.actd.protocol.EtcdError;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
@@ -15,8 +16,9 @@ import org.apache.pekko.util.ByteString;
  *
  * @param open returns the reader; runs on {@code executor}, as do all reads
  * @param write whether it is the response to a write that was applied; every failure is then {@link EtcdError#RESPONSE_DROPPED}
+ * @param onSize receives the protobuf size of the response, in bytes, before it is sent
  */
-public record ResponseSource(Supplier<ResponseReader> open, Executor executor, boolean write) {
+public record ResponseSource(Supplier<ResponseReader> open, Executor executor, boolean write, IntConsumer onSize) {
     /** A wire format. */
     public interface Format {
         /** Returns the function that converts each {@link ResponseReader#next part} of a message of this type and length. */
@@ -40,6 +42,7 @@ public record ResponseSource(Supplier<ResponseReader> open, Executor executor, b
         try {
             long sizeBytes = reader.prepare();
             if (sizeBytes > Integer.MAX_VALUE) throw new RpcException(GrpcStatus.tooLarge(sizeBytes));
+            onSize.accept((int) sizeBytes);
             var encoder = format.encoder(reader.skeleton().getDescriptorForType(), (int) sizeBytes);
             return new IncrementalResponse.PartReader<>(
                     () -> {

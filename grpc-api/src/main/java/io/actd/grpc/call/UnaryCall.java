@@ -155,7 +155,10 @@ public final class UnaryCall implements ResponseCallback {
 
     private void sendInParts(ResponseReader reader, ReadApi member) {
         requestMemory.close();
-        ok(reader.skeleton(), new ResponseSource(() -> reader, member.listExecutor(), true), reader::close);
+        ok(
+                reader.skeleton(),
+                new ResponseSource(() -> reader, member.listExecutor(), true, method.counters()::recordSent),
+                reader::close);
     }
 
     /** Completes the call with this response, unless it has already completed. */
@@ -177,7 +180,10 @@ public final class UnaryCall implements ResponseCallback {
                 return open.get();
             }
         };
-        ok(empty, new ResponseSource(opening, member.listExecutor(), false), memory::close);
+        ok(
+                empty,
+                new ResponseSource(opening, member.listExecutor(), false, method.counters()::recordSent),
+                memory::close);
     }
 
     private void ok(Message head, ResponseSource streamed, Runnable discard) {

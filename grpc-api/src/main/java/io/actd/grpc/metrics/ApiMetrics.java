@@ -95,6 +95,11 @@ public interface ApiMetrics {
     /** Records the duration of a Hash or, with {@code upToRevision}, a HashKV. */
     default void recordHash(boolean upToRevision, long nanos) {}
 
+    /** Runs a defragmentation that a client requested, and records it. */
+    default void timeDefragmentation(Runnable defragmentation) {
+        defragmentation.run();
+    }
+
     /** Counts a {@code /health} response. */
     default void recordHealthCheck(boolean healthy) {}
 

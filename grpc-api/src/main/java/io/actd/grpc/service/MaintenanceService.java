@@ -188,7 +188,7 @@ public final class MaintenanceService implements Maintenance {
         try {
             long before = member.state().maintenance().dbSizeBytes();
             // Pauses for half of the time, because writes need the same disk.
-            member.state().maintenance().defragment(LockSupport::parkNanos);
+            metrics.timeDefragmentation(() -> member.state().maintenance().defragment(LockSupport::parkNanos));
             log.atInfo()
                     .addKeyValue(
                             "current-db-size-bytes-diff",

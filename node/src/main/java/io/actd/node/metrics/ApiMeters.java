@@ -45,6 +45,7 @@ final class ApiMeters implements ApiMetrics {
     private final @Nullable MetricFamily<DistributionDataPoint> handlingTimes;
     private final CounterDataPoint bytesReceived;
     private final CounterDataPoint bytesSent;
+    private final DefragMeters defrags;
     private final MetricFamily<CounterDataPoint> clientRequests;
     private final MetricFamily<DistributionDataPoint> ranges;
     private final DistributionDataPoint successfulRanges;
@@ -63,7 +64,13 @@ final class ApiMeters implements ApiMetrics {
      * @param slowUnary unary calls that take longer are logged (spec OP-91)
      * @param tracing null if tracing is disabled
      */
-    ApiMeters(MetricRegistry registry, boolean extensive, Duration slowUnary, @Nullable Tracing tracing) {
+    ApiMeters(
+            MetricRegistry registry,
+            DefragMeters defrags,
+            boolean extensive,
+            Duration slowUnary,
+            @Nullable Tracing tracing) {
+        this.defrags = defrags;
         this.tracing = tracing;
         this.slowUnary = slowUnary;
         this.registry = registry;
@@ -82,9 +89,10 @@ final class ApiMeters implements ApiMetrics {
                 ? registry.histograms(
                         "grpc_server_handling_seconds", "Latency of RPCs.", HistogramBuckets.HANDLING, METHOD)
                 : null;
-        bytesReceived =
-                registry.counter("etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC clients.");
-        bytesSent = registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.");
+        bytesReceived = registry.counter(
+                "etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC and JSON clients.");
+        bytesSent =
+                registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC and JSON clients.");
         clientRequests = registry.counters(
                 "etcd_server_client_requests_total", "Client requests by API version.", "type", "client_api_version");
         ranges = registry.histograms(
@@ -140,6 +148,11 @@ final class ApiMeters implements ApiMetrics {
     @Override
     public void recordHash(boolean upToRevision, long nanos) {
         (upToRevision ? hashesUpToRevision : hashes).observe(nanosToSeconds(nanos));
+    }
+
+    @Override
+    public void timeDefragmentation(Runnable defragmentation) {
+        defrags.time(defragmentation);
     }
 
     @Override

@@ -84,12 +84,9 @@ final class MemberGauges {
                 (double) m.state().store().revision());
         registerGauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m ->
                 (double) m.state().store().compactedRevision());
+        registerGauge("etcd_debugging_auth_revision", "Current auth revision.", m ->
+                (double) m.state().auth().revision());
         registry.gauge("etcd_debugging_mvcc_pending_events_total", "Always 0: pending watch events are not counted.");
-        registry.gauge("etcd_disk_defrag_inflight", "Always 0: defragmentation is not tracked.");
-        registry.histogram(
-                "etcd_disk_backend_defrag_duration_seconds",
-                "Always empty: defragmentation is not tracked.",
-                HistogramBuckets.B5);
         registry.histogram(
                 "etcd_snap_fsync_duration_seconds",
                 "Always empty: actd writes no snapshot files.",

@@ -10,6 +10,7 @@ import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,10 @@ final class MemberMeters implements MemberMetrics {
     private final GaugeDataPoint watchStreams;
     private final CounterDataPoint compactedRows;
     private final DistributionDataPoint compactions;
+    private final DistributionDataPoint compactionBatches;
+    private final DistributionDataPoint indexCompactions;
+    private final GaugeDataPoint lastCompaction;
+    private final DefragMeters defrags;
     private final DistributionDataPoint leaseTtls;
     private final GaugeDataPoint installing;
     private final MetricFamily<DistributionDataPoint> roundTrips;
@@ -73,7 +78,8 @@ final class MemberMeters implements MemberMetrics {
      * @param slowApply applies that take longer are counted and logged (spec OP-91)
      * @param tracing null if tracing is disabled
      */
-    MemberMeters(MetricRegistry registry, Duration slowApply, @Nullable Tracing tracing) {
+    MemberMeters(MetricRegistry registry, DefragMeters defrags, Duration slowApply, @Nullable Tracing tracing) {
+        this.defrags = defrags;
         this.tracing = tracing;
         this.slowApply = slowApply;
         walFsync = registry.histogram(
@@ -111,6 +117,17 @@ final class MemberMeters implements MemberMetrics {
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
                 "Time to delete the revisions of a compaction.",
                 HistogramBuckets.doubling(100, 14));
+        compactionBatches = registry.histogram(
+                "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
+                "Time for which one batch of a compaction delays flushes.",
+                HistogramBuckets.doubling(1, 13));
+        indexCompactions = registry.histogram(
+                "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
+                "Time that a compaction spends on the key index.",
+                HistogramBuckets.doubling(0.5, 14));
+        lastCompaction = registry.gauge(
+                "etcd_debugging_mvcc_db_compaction_last",
+                "Unix time of the last compaction; 0 if none since the start.");
         leaseTtls = registry.histogram(
                 "etcd_debugging_lease_ttl_total",
                 "TTLs of granted leases, in seconds.",
@@ -248,13 +265,21 @@ final class MemberMeters implements MemberMetrics {
     }
 
     @Override
-    public void compactedRecords(long rows) {
-        compactedRows.inc(rows);
+    public void compactedBatch(long records, long nanos) {
+        compactedRows.inc(records);
+        compactionBatches.observe(nanos / 1e6);
     }
 
     @Override
-    public void compacted(long nanos) {
+    public void compacted(long nanos, long indexNanos) {
+        lastCompaction.set((double) Instant.now().getEpochSecond());
+        indexCompactions.observe(indexNanos / 1e6);
         compactions.observe(nanos / 1e6);
+    }
+
+    @Override
+    public void timeDefragmentation(Runnable defragmentation) {
+        defrags.time(defragmentation);
     }
 
     @Override

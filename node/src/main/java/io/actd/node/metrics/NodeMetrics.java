@@ -27,10 +27,12 @@ public final class NodeMetrics {
         tracing = config.observability().tracing().isPresent()
                 ? new Tracing(config.observability().tracing().get())
                 : null;
-        member = new MemberMeters(registry, config.observability().slowApply(), tracing);
+        var defrags = new DefragMeters(registry);
+        member = new MemberMeters(registry, defrags, config.observability().slowApply(), tracing);
         peers = new PeerMeters(registry);
         api = new ApiMeters(
                 registry,
+                defrags,
                 config.observability().extensiveMetrics(),
                 config.observability().slowUnaryRequest(),
                 tracing);

@@ -22,9 +22,10 @@ final class PeerGauges {
                 "etcd_network_known_peers", "Whether the peer is a member of the cluster.", "Local", "Remote");
     }
 
-    /** Removed members report 0. */
+    /** Removed members report 0. As in etcd, a member is one of its own known peers. */
     synchronized void update(MemberApi member) {
         var local = MemberIds.hex(member.memberId());
+        known.with(local, local).set(1);
         var now = new HashSet<Long>();
         for (var other : member.state().members().all()) {
             if (other.getID() != member.memberId()) now.add(other.getID());

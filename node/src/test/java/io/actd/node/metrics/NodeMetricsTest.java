@@ -225,6 +225,18 @@ class NodeMetricsTest {
         assertTrue(text.contains("\netcd_server_learner_promote_failures{Reason=\"not yet\"} 1\n"), text);
     }
 
+    @Test // §8.2
+    void overlappingDefragmentations_areInFlightUntilTheLastEnds() throws Exception {
+        var metrics = metrics();
+        metrics.member().timeDefragmentation(() -> {
+            metrics.api()
+                    .timeDefragmentation(() -> assertTrue(text(metrics).contains("\netcd_disk_defrag_inflight 1\n")));
+            assertTrue(text(metrics).contains("\netcd_disk_defrag_inflight 1\n"));
+        });
+        assertTrue(text(metrics).contains("\netcd_disk_defrag_inflight 0\n"));
+        assertTrue(text(metrics).contains("\netcd_disk_backend_defrag_duration_seconds_count 2\n"));
+    }
+
     @Test // §8.5
     void processMetrics_areExported() throws Exception {
         var text = text(metrics());

@@ -416,6 +416,12 @@ public final class MvccStore {
          * finished.
          */
         boolean step(int maxRecords);
+
+        /** Returns the number of records that the steps so far have deleted. */
+        long removedRecords();
+
+        /** Returns the time that the steps so far have spent removing revisions from the key index, in nanoseconds. */
+        long indexNanos();
     }
 
     /**

@@ -36,6 +36,8 @@ final class PhysicalCompaction implements CompactionRun {
     private byte[] position = RevisionKeys.start(0);
     private @Nullable KvHash hash;
     private boolean finished;
+    private long removedRecords;
+    private long indexNanos;
 
     /**
      * Creates a compaction.
@@ -53,6 +55,16 @@ final class PhysicalCompaction implements CompactionRun {
     @Override
     public long revision() {
         return revision;
+    }
+
+    @Override
+    public long removedRecords() {
+        return removedRecords;
+    }
+
+    @Override
+    public long indexNanos() {
+        return indexNanos;
     }
 
     @Override
@@ -83,6 +95,7 @@ final class PhysicalCompaction implements CompactionRun {
         if (!removed.isEmpty()) {
             context.backend.writeThrough(removed);
             context.recordStats.remove(removed.mutations().size(), removedBytes);
+            removedRecords += removed.mutations().size();
             context.failpoints.hit("compaction-after-batch");
         }
         if (atEnd) finish(hash.value());
@@ -97,7 +110,9 @@ final class PhysicalCompaction implements CompactionRun {
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
         hash.add(recordKey, record, newest && !tombstone);
         if (newest && !tombstone) return true;
+        long startNanos = context.openReads.nanoTime();
         context.index.compact(key, revision);
+        indexNanos += context.openReads.nanoTime() - startNanos;
         // A watch that starts at the compacted revision must see its deletions.
         return tombstone && main == revision && (history == null || !history.isLiveAt(revision));
     }
