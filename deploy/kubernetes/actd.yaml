@@ -97,6 +97,8 @@ spec:
             - name: ETCD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: ETCD_DATA_DIR, value: /data/actd}
+            # Keeps one hour of history. Without compaction, a steady writer fills the quota.
+            - {name: ETCD_AUTO_COMPACTION_RETENTION, value: 1h}
             - {name: ETCD_LISTEN_CLIENT_URLS, value: "http://0.0.0.0:2379"}
             - {name: ETCD_ADVERTISE_CLIENT_URLS, value: "http://$(ETCD_NAME).actd-members:2379"}
             - {name: ETCD_LISTEN_PEER_URLS, value: "http://0.0.0.0:2380"}

@@ -7,7 +7,7 @@ spec:
   clusterIP: None
   selector: {app.kubernetes.io/name: actd-backup}
 ---
-# Denies all ingress: the backup only makes outgoing connections.
+# Only the metrics port is open.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -16,6 +16,9 @@ spec:
   podSelector:
     matchLabels: {app.kubernetes.io/name: actd-backup}
   policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - {port: metrics}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -33,6 +36,9 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: actd-backup}
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "2389"
     spec:
       automountServiceAccountToken: false
       securityContext:
@@ -44,7 +50,9 @@ spec:
       containers:
         - name: backup
           image: registry.example.com/actd:0.1.0
-          command: [actdctl, backup, run, /backup, --keep, "24h,7d,4w"]
+          command: [actdctl, backup, run, /backup, --keep, "24h,7d,4w", --metrics-address, "0.0.0.0:2389"]
+          ports:
+            - {name: metrics, containerPort: 2389}
           env:
             - {name: ETCDCTL_ENDPOINTS, value: "actd-0.actd-members:2379,actd-1.actd-members:2379,actd-2.actd-members:2379"}
           resources:

@@ -1,4 +1,5 @@
-# Prometheus alerting rules for members scraped with job="actd". See docs/operations/monitoring.md.
+# Prometheus alerting rules for members scraped with job="actd", and a continuous backup with job="actd-backup".
+# See docs/operations/monitoring.md.
 groups:
   - name: actd
     rules:
@@ -70,3 +71,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
+      - alert: ActdBackupStalled
+        expr: time() - actd_backup_last_progress_timestamp_seconds{job="actd-backup"} > 120 or up{job="actd-backup"} == 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup on {{ $labels.instance }} is down or saves no changes"
+          description: "Changes that are compacted before it resumes are missing from the backup."
+      - alert: ActdBackupSnapshotsFail
+        expr: increase(actd_backup_snapshot_failures_total{job="actd-backup"}[15m]) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup on {{ $labels.instance }} cannot save a snapshot"
+          description: "Changes can only be restored on top of a snapshot."

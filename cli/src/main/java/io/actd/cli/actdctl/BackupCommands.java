@@ -48,6 +48,12 @@ final class BackupCommands extends CommandGroup {
                 description = "interval between snapshots; 0 takes only the first (default ${DEFAULT-VALUE})")
         String snapshotEvery = "24h";
 
+        @Option(
+                names = "--metrics-address",
+                paramLabel = "HOST:PORT",
+                description = "serves /metrics for Prometheus on this address")
+        String metricsAddress = "";
+
         @Override
         int run() {
             requireArgs(1, 1, "backup run needs one argument: the directory");
@@ -57,6 +63,7 @@ final class BackupCommands extends CommandGroup {
                     GoText.duration("snapshot-every", snapshotEvery),
                     retention.isEmpty() ? null : RetentionPolicy.parse(retention),
                     ClientCommand::printError);
+            var metrics = metricsAddress.isEmpty() ? null : recorder.metrics().serve(metricsAddress);
             var running = Thread.currentThread();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 recorder.stop();
@@ -71,6 +78,8 @@ final class BackupCommands extends CommandGroup {
                 return 0;
             } catch (IOException e) {
                 throw CommandException.error(CommandRunner.reason(e));
+            } finally {
+                if (metrics != null) metrics.stop(0);
             }
         }
     }

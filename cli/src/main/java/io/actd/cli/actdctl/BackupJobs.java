@@ -57,6 +57,7 @@ final class BackupJobs {
     private final Duration snapshotEvery;
     private final @Nullable RetentionPolicy retention;
     private final Consumer<String> log;
+    private final BackupMetrics metrics;
     private @Nullable BackupSeries series;
     private long firstRevision;
     private Instant snapshotDue = Instant.MAX;
@@ -71,12 +72,14 @@ final class BackupJobs {
             BackupDirectory backup,
             Duration snapshotEvery,
             @Nullable RetentionPolicy retention,
-            Consumer<String> log) {
+            Consumer<String> log,
+            BackupMetrics metrics) {
         this.settings = settings;
         this.backup = backup;
         this.snapshotEvery = snapshotEvery;
         this.retention = retention;
         this.log = log;
+        this.metrics = metrics;
     }
 
     /** Starts a new series, which immediately needs a snapshot at or after this revision. */
@@ -131,6 +134,7 @@ final class BackupJobs {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             boolean isServer = cause instanceof RpcException;
             var reason = isServer ? cause.getMessage() : CommandRunner.reason(cause);
+            metrics.recordSnapshotFailure();
             log.accept("failed to save a snapshot: " + reason + "; retrying");
             snapshotDue = Instant.now().plus(isServer ? SHORT_RETRY_DELAY : LONG_RETRY_DELAY);
         } catch (InterruptedException e) {

@@ -71,6 +71,7 @@ final class BackupRecorder {
 
     private final BackupDirectory backup;
     private final Consumer<String> log;
+    private final BackupMetrics metrics = new BackupMetrics();
     private final BackupJobs jobs;
     private RpcClient.Settings settings;
     private volatile boolean stopped;
@@ -97,7 +98,11 @@ final class BackupRecorder {
         this.settings = settings;
         this.backup = backup;
         this.log = log;
-        this.jobs = new BackupJobs(settings, backup, snapshotEvery, retention, log);
+        this.jobs = new BackupJobs(settings, backup, snapshotEvery, retention, log, metrics);
+    }
+
+    BackupMetrics metrics() {
+        return metrics;
     }
 
     /** Makes {@link #run} finish its file and return. Thread-safe. */
@@ -267,6 +272,8 @@ final class BackupRecorder {
         }
         inRevision = response.getFragment();
         append(response);
+        // A watch that is created again and again, but delivers nothing, makes no progress.
+        if (!response.getCreated()) metrics.recordProgress();
     }
 
     private HistoryGapException canceled(WatchResponse response) {

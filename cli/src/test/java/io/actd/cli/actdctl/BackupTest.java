@@ -1,11 +1,13 @@
 package io.actd.cli.actdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.ForgedChanges;
+import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.rpc.RpcClient;
@@ -17,6 +19,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +117,40 @@ class BackupTest {
                     .snapshots()
                     .getLast()
                     .revision();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void idleStoreAndFailingSnapshot_showInTheMetrics() throws Exception {
+        save(Duration.ofMillis(100));
+        var metrics = recorder.metrics().serve("127.0.0.1:0");
+        try {
+            var url = URI.create("http://127.0.0.1:" + metrics.getAddress().getPort() + "/metrics");
+            await(() -> scrape(url).matches("(?s).*\nactd_backup_last_progress_timestamp_seconds [1-9].*"));
+            // A snapshot cannot be saved while a directory has its name.
+            await(() -> new BackupDirectory(backup())
+                    .tempSnapshot()
+                    .resolve("occupied")
+                    .toFile()
+                    .mkdirs());
+            await(() -> scrape(url).contains("\nactd_backup_snapshot_failures_total 1\n"));
+        } finally {
+            metrics.stop(0);
+        }
+        stopBackup();
+    }
+
+    @Test
+    void metricsAddressWithoutPort_isRejected() {
+        var error = assertThrows(CommandException.class, () -> new BackupMetrics().serve("localhost"));
+        assertEquals("--metrics-address localhost: expected HOST:PORT", error.getMessage());
+    }
+
+    private static String scrape(URI url) {
+        try (var body = url.toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

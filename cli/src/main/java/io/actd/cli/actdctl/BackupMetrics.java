@@ -1,0 +1,70 @@
+package io.actd.cli.actdctl;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.actd.cli.common.CommandException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The health of a running backup, in the text format of Prometheus. Thread-safe. */
+final class BackupMetrics {
+    private final AtomicLong snapshotFailures = new AtomicLong();
+    private volatile long progressSeconds;
+
+    /** The recorder has saved changes, or the server's confirmation that there are none. */
+    void recordProgress() {
+        progressSeconds = Instant.now().getEpochSecond();
+    }
+
+    void recordSnapshotFailure() {
+        snapshotFailures.incrementAndGet();
+    }
+
+    /**
+     * Serves {@code /metrics} until the returned server is stopped.
+     *
+     * @param address {@code HOST:PORT}
+     * @throws CommandException if the address is malformed or cannot be bound
+     */
+    HttpServer serve(String address) {
+        try {
+            var url = URI.create("http://" + address);
+            if (url.getHost() == null || url.getPort() < 0) throw new IllegalArgumentException("expected HOST:PORT");
+            var server = HttpServer.create(new InetSocketAddress(url.getHost(), url.getPort()), 0);
+            server.createContext("/metrics", this::respond);
+            server.setExecutor(Executors.newVirtualThreadPerTaskExecutor()); // a slow client must not block a scrape
+            server.start();
+            return server;
+        } catch (IOException | IllegalArgumentException e) {
+            throw CommandException.error("--metrics-address " + address + ": " + e.getMessage());
+        }
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        var text = metric(
+                        "actd_backup_last_progress_timestamp_seconds",
+                        "gauge",
+                        "Unix time of the last saved watch response.",
+                        progressSeconds)
+                + metric(
+                        "actd_backup_snapshot_failures_total",
+                        "counter",
+                        "Failed attempts to save a snapshot.",
+                        snapshotFailures.get());
+        var body = text.getBytes(StandardCharsets.UTF_8);
+        try (exchange) {
+            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    private static String metric(String name, String type, String help, long value) {
+        return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n" + name + " " + value + "\n";
+    }
+}
