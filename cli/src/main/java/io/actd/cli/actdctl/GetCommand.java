@@ -1,10 +1,12 @@
 package io.actd.cli.actdctl;
 
+import io.actd.cli.actdutl.BackupRangeReader;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.PointInTime;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
@@ -69,9 +71,16 @@ final class GetCommand extends ClientCommand {
     @Option(
             names = "--backup",
             paramLabel = "DIR",
-            description = "directory of \"backup run\", used to map --at to a revision")
+            description = "reads from this directory of \"backup run\" instead of the cluster")
     @Nullable
     Path backup;
+
+    @Option(
+            names = "--series",
+            paramLabel = "NAME",
+            description = "the series of the backup to use, if several have the revision")
+    @Nullable
+    String series;
 
     @Option(names = "--keys-only", description = "prints only keys")
     boolean keysOnly;
@@ -97,7 +106,14 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--stream", description = "streams the response in chunks, which saves server memory")
     boolean stream;
 
+    /** The request for a server; the backup only maps a time to a revision. */
     RangeRequest request() {
+        return requestWithoutRevision()
+                .setRevision(at.isEmpty() ? revision : resolveAtFlag())
+                .build();
+    }
+
+    private RangeRequest.Builder requestWithoutRevision() {
         if (args.isEmpty())
             throw badArguments("get command needs one argument as key and an optional argument as range_end");
         if (prefix && fromKey)
@@ -110,12 +126,13 @@ final class GetCommand extends ClientCommand {
         if (!consistency.equals("l") && !consistency.equals("s")) {
             throw new CommandException(CommandException.BAD_VALUE, "unknown consistency flag \"" + consistency + "\"");
         }
+        if (!at.isEmpty() && revision != 0)
+            throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
         var range = Range.of(args, prefix, fromKey);
         return RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setLimit(limit)
-                .setRevision(at.isEmpty() ? revision : resolveAtFlag())
                 .setSortOrder(sortOrder())
                 .setSortTarget(sortTarget())
                 .setSerializable(consistency.equals("s"))
@@ -124,12 +141,10 @@ final class GetCommand extends ClientCommand {
                 .setMinCreateRevision(minCreate)
                 .setMaxCreateRevision(maxCreate)
                 .setMinModRevision(minMod)
-                .setMaxModRevision(maxMod)
-                .build();
+                .setMaxModRevision(maxMod);
     }
 
     private long resolveAtFlag() {
-        if (revision != 0) throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
         return switch (PointInTime.parse(at)) {
             case PointInTime.Revision known -> known.revision();
             case PointInTime.Time known -> revisionAt(known.time());
@@ -167,13 +182,25 @@ final class GetCommand extends ClientCommand {
 
     @Override
     int run() {
-        var request = request();
+        var request = backup == null ? request() : requestWithoutRevision().build();
+        if (series != null && backup == null) throw badArguments("`--series` requires `--backup`");
         if (countOnly && !format().equals("fields"))
             throw badArguments("--count-only is only for `--write-out=fields`");
         if (valueOnly && !format().equals("simple"))
             throw badArguments("print-value-only is only for `--write-out=simple`");
         requireFormat("simple", "json", "protobuf", "fields");
+        if (backup != null) return print(readBackup(backup, request));
         return print(stream ? readStreamed(request) : call(KVGrpc.getRangeMethod(), request));
+    }
+
+    private RangeResponse readBackup(Path directory, RangeRequest request) {
+        if (request.getKey().isEmpty()) throw CommandException.error(EtcdError.KEY_NOT_PROVIDED.text());
+        var time = !at.isEmpty() ? PointInTime.parse(at) : revision > 0 ? new PointInTime.Revision(revision) : null;
+        try {
+            return BackupRangeReader.read(RestorePoint.of(new BackupDirectory(directory), time, series), request);
+        } catch (IOException e) {
+            throw CommandException.error(CommandRunner.reason(e));
+        }
     }
 
     private RangeResponse readStreamed(RangeRequest request) {

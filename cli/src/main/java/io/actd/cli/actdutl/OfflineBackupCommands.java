@@ -100,12 +100,19 @@ public final class OfflineBackupCommands implements Runnable {
         @Nullable
         String at;
 
+        @Option(
+                names = "--series",
+                paramLabel = "NAME",
+                description = "the series of the backup to use, if several have the revision")
+        @Nullable
+        String series;
+
         @Mixin
         NewMemberOptions member = new NewMemberOptions();
 
         @Override
         void run(BackupDirectory backup) throws IOException {
-            var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse(at));
+            var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse(at), series);
             printError(member.restore(target.snapshot().path(), true, new ChangeReplayer(target)));
         }
     }
@@ -133,7 +140,8 @@ public final class OfflineBackupCommands implements Runnable {
          *
          * @param bytes the total size of its files
          */
-        private record Span(Instant from, Instant to, long firstRevision, long lastRevision, long bytes) {
+        private record Span(
+                Instant from, Instant to, long firstRevision, long lastRevision, long bytes, String series) {
             List<String> cells() {
                 boolean one = from.equals(to);
                 return List.of(
@@ -142,12 +150,14 @@ public final class OfflineBackupCommands implements Runnable {
                         Long.toString(firstRevision),
                         Long.toString(lastRevision),
                         ByteSizes.text(bytes),
-                        one ? "snapshot" : "every change");
+                        one ? "snapshot" : "every change",
+                        series);
             }
 
             String json() {
                 return "{\"from\":\"" + from + "\",\"to\":\"" + to + "\",\"firstRevision\":" + firstRevision
-                        + ",\"lastRevision\":" + lastRevision + ",\"bytes\":" + bytes + "}";
+                        + ",\"lastRevision\":" + lastRevision + ",\"bytes\":" + bytes + ",\"series\":\"" + series
+                        + "\"}";
             }
         }
 
@@ -157,7 +167,7 @@ public final class OfflineBackupCommands implements Runnable {
             for (var series : backup.series()) add(series, spans);
             var root = Objects.requireNonNull(spec).root();
             String format = root.findOption("--write-out").getValue();
-            var table = new Table("from", "to", "first revision", "last revision", "size", "what");
+            var table = new Table("from", "to", "first revision", "last revision", "size", "what", "series");
             spans.forEach(span -> table.row(span.cells().toArray(String[]::new)));
             print(Actdutl.selectFormat(
                     format,
@@ -175,7 +185,7 @@ public final class OfflineBackupCommands implements Runnable {
                     return;
                 }
                 long bytes = Files.size(snapshot.path());
-                spans.add(new Span(snapshot.time(), snapshot.time(), revision, revision, bytes));
+                spans.add(new Span(snapshot.time(), snapshot.time(), revision, revision, bytes, series.name()));
             }
         }
 
@@ -188,7 +198,7 @@ public final class OfflineBackupCommands implements Runnable {
             try (var last = Objects.requireNonNull(series.readLast())) {
                 var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, last.millis()));
                 return new Span(
-                        from, to, revision, Math.max(revision, last.revisions().lastComplete()), bytes);
+                        from, to, revision, Math.max(revision, last.revisions().lastComplete()), bytes, series.name());
             }
         }
     }

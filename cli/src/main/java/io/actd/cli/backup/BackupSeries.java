@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param changes oldest first
  */
 public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
+    /** Returns the name of the directory, e.g. {@code 20261220T104207Z}. */
+    public String name() {
+        return directory.getFileName().toString();
+    }
+
     /** Returns the last snapshot at or before this revision, or null. */
     public @Nullable SavedSnapshot snapshotAtOrBefore(long revision) {
         return snapshots.stream()

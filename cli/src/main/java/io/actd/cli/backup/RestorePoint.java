@@ -4,6 +4,7 @@ import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,12 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
      * Finds the restore point for a revision or time.
      *
      * @param pointInTime null for the latest saved revision
-     * @throws CommandException if the backup does not cover it
+     * @param seriesName the only series to search; null for all
+     * @throws CommandException if the backup does not cover it, or if several series have the revision
      */
-    public static RestorePoint of(BackupDirectory backup, @Nullable PointInTime pointInTime) throws IOException {
-        var all = backup.series();
+    public static RestorePoint of(
+            BackupDirectory backup, @Nullable PointInTime pointInTime, @Nullable String seriesName) throws IOException {
+        var all = seriesName == null ? backup.series() : List.of(named(backup, seriesName));
         var found =
                 switch (pointInTime) {
                     case null -> last(all);
@@ -39,6 +42,13 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
                                 + "\" lists the available ones");
     }
 
+    private static BackupSeries named(BackupDirectory backup, String name) throws IOException {
+        return backup.series().stream()
+                .filter(series -> series.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> CommandException.error(backup.path() + " has no series " + name));
+    }
+
     private static @Nullable RestorePoint last(List<BackupSeries> all) throws IOException {
         for (var series : all.reversed()) {
             if (series.snapshots().isEmpty()) continue;
@@ -54,13 +64,22 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
         }
     }
 
-    /** If several series have the revision, the latest one wins. */
+    /** A restored cluster reuses revisions, so the same revision can be a different state in each series. */
     private static @Nullable RestorePoint at(List<BackupSeries> all, long revision) throws IOException {
-        for (var series : all.reversed()) {
-            var found = within(series, revision);
-            if (found != null) return found;
+        var found = new ArrayList<RestorePoint>();
+        for (var series : all) {
+            var point = within(series, revision);
+            if (point != null) found.add(point);
         }
-        return null;
+        if (found.size() < 2) return found.isEmpty() ? null : found.getFirst();
+        var text = new StringBuilder(
+                "revision " + revision + " is ambiguous: the cluster was restored, and the backup has " + found.size()
+                        + " histories with that revision. Pass a time to --at, or choose a history:");
+        for (var point : found) {
+            text.append("\n  --series " + point.series.name() + "    began at "
+                    + PointInTime.text(point.series.startTime()));
+        }
+        throw CommandException.error(text.toString());
     }
 
     private static @Nullable RestorePoint within(BackupSeries series, long revision) throws IOException {

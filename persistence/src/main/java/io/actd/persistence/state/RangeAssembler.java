@@ -12,13 +12,20 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Builds a range response from key-values: filters, then sorts, then limits (spec RG-6 to RG-13). */
-final class RangeAssembler {
+public final class RangeAssembler {
     private RangeAssembler() {}
 
     /** Returns the limit to pass to {@link io.actd.persistence.mvcc.MvccStore#range}. */
     static long fetchLimit(RangeRequest request) {
         if (request.getCountOnly()) return -1;
         return hasFilters(request) || needsSorting(request) ? 0 : Math.max(0, request.getLimit());
+    }
+
+    /** Returns the response without its header, given all key-values of the request's range in key order. */
+    public static RangeResponse.Builder assemble(RangeRequest request, List<KeyValue> all) {
+        long limit = fetchLimit(request);
+        var fetched = limit > 0 && limit < all.size() ? all.subList(0, (int) limit) : all;
+        return assemble(request, new RangeResult(null, 0, all.size(), fetched));
     }
 
     /** Returns the response without its header. {@code result} must have been fetched with {@link #fetchLimit}. */
