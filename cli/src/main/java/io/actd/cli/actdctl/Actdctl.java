@@ -7,6 +7,7 @@ import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;
 import io.actd.cli.common.ManCommand;
+import io.actd.cli.common.VersionCommand;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
 import java.io.BufferedOutputStream;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
             "",
             "\"actdctl options\" lists the global flags, such as --endpoints. They can also be set as ETCDCTL_FLAG."
         },
+        versionProvider = VersionCommand.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class Actdctl implements Runnable {
     private static final String VARIABLE_PREFIX = "ETCDCTL_";
@@ -79,7 +81,7 @@ public final class Actdctl implements Runnable {
         COMMANDS.put("auth", AuthCommands::new);
         COMMANDS.put("user", UserCommands::new);
         COMMANDS.put("role", RoleCommands::new);
-        COMMANDS.put("version", io.actd.cli.common.VersionCommand::new);
+        COMMANDS.put("version", VersionCommand::new);
         COMMANDS.put("options", OptionsCommand::new);
         COMMANDS.put("completion", CompletionCommand::new);
         COMMANDS.put("help", HelpCommand::new);
@@ -92,6 +94,9 @@ public final class Actdctl implements Runnable {
             scope = INHERIT,
             description = "shows this help")
     boolean help;
+
+    @Option(names = "--version", versionHelp = true, description = "prints the version")
+    boolean version;
 
     @Option(
             names = "--endpoints",
@@ -248,7 +253,7 @@ public final class Actdctl implements Runnable {
         return flushOutput(
                 hasConflictingVariable(environment, parsedArgs)
                         ? CommandException.ERROR
-                        : CommandRunner.run(line, parsedArgs));
+                        : CommandRunner.run(line, COMMANDS.keySet(), parsedArgs));
     }
 
     private static String variable(String flag) {
@@ -265,6 +270,7 @@ public final class Actdctl implements Runnable {
                         case "-d" -> "--discovery-srv";
                         default -> name;
                     };
+            if (flag.equals("--version")) continue; // ETCDCTL_VERSION is common in build scripts, and is not a flag
             if (!flag.startsWith("--") || flag.length() < 3 || !environment.containsKey(variable(flag))) continue;
             System.err.println("Error: conflicting environment variable is shadowed by corresponding command-line flag"
                     + " (either unset environment variable or disable flag): " + variable(flag));
@@ -323,10 +329,20 @@ public final class Actdctl implements Runnable {
                 jwtToken);
     }
 
+    /** Settings that never authenticate, and wait for at most the dial timeout without reconnecting. */
+    RpcClient.Settings probeSettings() {
+        return new RpcClient.Settings(
+                urls(), tls(), Duration.ZERO, GoText.duration("dial-timeout", dialTimeout), "", "", "");
+    }
+
+    /** The endpoints as the user wrote them, or as the SRV records list them. */
+    List<String> endpoints() {
+        return discoverySrv.isEmpty() ? endpoints : SrvDiscovery.endpoints(discoverySrv, discoverySrvName);
+    }
+
     List<URI> urls() {
-        var all = discoverySrv.isEmpty() ? endpoints : SrvDiscovery.endpoints(discoverySrv, discoverySrvName);
         var urls = new ArrayList<URI>();
-        for (var endpoint : all) urls.add(url(endpoint.strip()));
+        for (var endpoint : endpoints()) urls.add(url(endpoint.strip()));
         return urls;
     }
 

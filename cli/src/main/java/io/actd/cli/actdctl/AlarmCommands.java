@@ -34,7 +34,12 @@ final class AlarmCommands extends CommandGroup {
         int run() {
             requireArgs(0, 0, "alarm list command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            return printResponse(this, call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
+            var response = call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
+            for (var alarm : response.getAlarmsList()) {
+                printNote(() -> MemberNames.read(client()).text(alarm.getMemberID()) + " has the alarm "
+                        + alarm.getAlarm() + ".");
+            }
+            return printResponse(this, response);
         }
     }
 

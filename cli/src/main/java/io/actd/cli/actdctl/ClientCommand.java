@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -44,15 +45,22 @@ abstract class ClientCommand implements Callable<Integer> {
         try {
             return run();
         } catch (RpcException e) {
-            throw CommandException.error(e.text());
+            throw explained(CommandException.ERROR, e);
         } catch (RpcClient.AuthenticationException e) {
-            throw new CommandException(2, String.valueOf(e.getMessage()));
+            throw explained(2, e);
+        } catch (CommandException e) {
+            throw explained(e.exitCode(), e);
         } catch (UncheckedIOException e) {
             if (!CommandRunner.reason(e).equals("Broken pipe")) throw e;
             return 0; // the reader has closed the pipe
         } finally {
             if (client != null) client.close();
         }
+    }
+
+    private CommandException explained(int exitCode, RuntimeException failure) {
+        var text = String.valueOf(failure.getMessage());
+        return new CommandException(exitCode, text + QuorumDiagnosis.explain(text, flags()));
     }
 
     final Actdctl flags() {
@@ -101,6 +109,11 @@ abstract class ClientCommand implements Callable<Integer> {
 
     static void printError(String text) {
         System.err.println(text);
+    }
+
+    /** Adds to etcdctl's output on standard error, but only if a person reads it in a terminal. */
+    static void printNote(Supplier<String> text) {
+        if (Boolean.getBoolean("actd.screen")) printError(text.get());
     }
 
     /** Fails if the requested format is not among {@code supported}. */

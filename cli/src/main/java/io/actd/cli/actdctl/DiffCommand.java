@@ -4,38 +4,49 @@ import com.google.protobuf.ByteString;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "diff",
-        description = "Prints how keys differ between two revisions: diff [PREFIX] --rev A [--rev B].",
+        description = "Prints how keys differ between two revisions: diff [PREFIX] --from A [--to B].",
         footer = {
             "",
             "Example:",
-            "  actdctl diff config/ --rev 120 --rev 150",
+            "  actdctl diff config/ --from 120 --to 150",
             "",
             "Old values are marked with -, new values with +."
         })
 final class DiffCommand extends ClientCommand {
-    @Option(
-            names = {"--rev", "--from", "--to"},
-            paramLabel = "REVISION",
-            description = "the earlier revision, then the later one (default: current)")
+    @Option(names = "--from", paramLabel = "REVISION", description = "the revision of the old values")
+    @Nullable
+    Long from;
+
+    @Option(names = "--to", paramLabel = "REVISION", description = "the revision of the new values (default: current)")
+    @Nullable
+    Long to;
+
+    @Option(names = "--rev", paramLabel = "REVISION", description = "stands for --from, and a second time for --to")
     List<Long> revisions = List.of();
 
     @Override
     int run() {
         requireArgs(0, 1, "diff takes at most one argument: a prefix");
-        if (revisions.isEmpty()) throw badArguments("diff needs --rev: the earlier revision");
+        if (from == null && revisions.isEmpty()) throw badArguments("diff needs --rev or --from: the earlier revision");
         requireFormat("simple");
-        if (revisions.size() > 2) throw badArguments("diff compares two revisions");
-        var before = keyValues(revisions.getFirst());
-        var after = keyValues(revisions.size() < 2 ? 0 : revisions.getLast());
+        var compared = new ArrayList<>(revisions);
+        if (from != null) compared.addFirst(from);
+        if (to != null) compared.addLast(to);
+        if (compared.size() > 2) throw badArguments("diff compares two revisions");
+        if (compared.getFirst() < 1) throw badArguments("the first revision of a store is 1");
+        var before = keyValues(compared.getFirst());
+        var after = keyValues(compared.size() < 2 ? 0 : compared.getLast());
         var keys = new TreeMap<ByteString, Boolean>(ByteString.unsignedLexicographicalComparator());
         before.keySet().forEach(key -> keys.put(key, true));
         after.keySet().forEach(key -> keys.put(key, true));

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 
 /** Formats and parses strings, numbers and durations as Go does, because scripts expect that from etcdctl. */
 final class GoText {
-    private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^'\"\\s]\\S*");
+    private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|[^'\"\\s]\\S*");
+    private static final Pattern ESCAPE = Pattern.compile(
+            "\\\\(?:([abfnrtv\\\\\"'])|x(\\p{XDigit}{2})|([0-3][0-7]{2})|(u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}))?");
     private static final Pattern DURATION_PART = Pattern.compile("([0-9]*\\.?[0-9]+)(h|ms|m|s|us|µs|ns)");
 
     private GoText() {}
@@ -80,31 +82,33 @@ final class GoText {
         return args;
     }
 
-    /** Removes double quotes and escapes. */
+    /** Removes double quotes and Go's escapes. {@link RawArguments#bytes} gives the exact bytes of the result. */
     static String unquote(String quoted) {
         var bytes = new ByteArrayOutputStream();
         var text = quoted.substring(1, quoted.length() - 1);
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c != '\\') {
-                int end = Character.isHighSurrogate(c) ? i + 2 : i + 1;
-                bytes.writeBytes(text.substring(i, end).getBytes(StandardCharsets.UTF_8));
-                i = end - 1;
-                continue;
-            }
-            if (++i == text.length()) throw new CommandException(3, "invalid syntax: " + quoted);
-            char escaped = text.charAt(i);
-            int plain = "abfnrtv\\\"'".indexOf(escaped);
-            if (plain >= 0) {
-                bytes.write("\u0007\b\f\n\r\t\u000b\\\"'".charAt(plain));
-            } else if (escaped == 'x' && i + 2 < text.length()) {
-                bytes.write(Integer.parseInt(text, i + 1, i + 3, 16));
-                i += 2;
+        var escape = ESCAPE.matcher(text);
+        int end = 0;
+        for (; escape.find(); end = escape.end()) {
+            bytes.writeBytes(
+                    RawArguments.bytes(text.substring(end, escape.start())).toByteArray());
+            if (escape.group(1) != null) {
+                bytes.write("\u0007\b\f\n\r\t\u000b\\\"'".charAt("abfnrtv\\\"'".indexOf(escape.group(1))));
+            } else if (escape.group(2) != null) {
+                bytes.write(Integer.parseInt(escape.group(2), 16));
+            } else if (escape.group(3) != null) {
+                bytes.write(Integer.parseInt(escape.group(3), 8));
             } else {
-                throw new CommandException(3, "invalid syntax: " + quoted);
+                int codePoint = escape.group(4) == null
+                        ? -1
+                        : Integer.parseInt(escape.group(4).substring(1), 16);
+                if (codePoint < 0 || Character.getType(codePoint) == Character.SURROGATE) {
+                    throw new CommandException(3, "invalid syntax: " + quoted);
+                }
+                bytes.writeBytes(Character.toString(codePoint).getBytes(StandardCharsets.UTF_8));
             }
         }
-        return bytes.toString(StandardCharsets.UTF_8);
+        bytes.writeBytes(RawArguments.bytes(text.substring(end)).toByteArray());
+        return RawArguments.text(ByteString.copyFrom(bytes.toByteArray()));
     }
 
     /** Writes a duration, e.g. {@code 1.5s}, {@code 2.887ms}, {@code 1m2s}. */

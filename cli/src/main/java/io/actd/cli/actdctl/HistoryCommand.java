@@ -1,52 +1,118 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.CommandException;
 import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchCreateRequest.FilterType;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchProgressRequest;
+import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import java.time.Duration;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "history",
-        description = "Prints the uncompacted versions of a key, newest first: history KEY.",
+        description = "Prints the uncompacted versions and deletions of a key, newest first: history KEY.",
         footer = {"", "Example:", "  actdctl history greeting --limit 5"})
 final class HistoryCommand extends ClientCommand {
+    private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
+    private static final Duration DEFAULT_WATCH_TIMEOUT = Duration.ofMinutes(1);
+
     @Option(names = "--limit", description = "maximum number of results")
     long limit = Long.MAX_VALUE;
+
+    /** The revisions that deleted the key; read when first needed. */
+    private @Nullable NavigableSet<Long> deletions;
 
     @Override
     int run() {
         requireArgs(1, 1, "history needs one argument: the key");
         requireFormat("simple", "json");
-        long before = 0;
+        var key = bytes(args.getFirst());
+        var current = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+        long revision = call(KVGrpc.getRangeMethod(), current).getHeader().getRevision();
         for (long printed = 0; printed < limit; printed++) {
-            var kv = at(before);
-            if (kv == null) break;
-            if (format().equals("json")) {
-                println(GoJson.of(kv));
-            } else {
-                println("revision " + kv.getModRevision() + ", version " + kv.getVersion());
-                bytes(kv.getValue());
+            var change = lastChange(key, revision);
+            if (change == null) {
+                if (printed == 0) printError(GoText.quote(key) + " never existed, or its history was compacted");
+                break;
             }
-            before = kv.getModRevision() - 1;
-            // Version 1 is the first value since the key was created. No range request can find the versions before a
-            // deletion.
-            if (kv.getVersion() == 1) break;
+            print(change);
+            revision = change.getModRevision() - 1;
         }
         return 0;
     }
 
-    private @Nullable KeyValue at(long revision) {
+    private void print(KeyValue change) {
+        boolean deleted = change.getVersion() == 0;
+        if (format().equals("json")) {
+            println("{" + new GoJson(false).fields(change) + (deleted ? ",\"deleted\":true}" : "}"));
+        } else if (deleted) {
+            println("revision " + change.getModRevision() + ", deleted");
+        } else {
+            println("revision " + change.getModRevision() + ", version " + change.getVersion());
+            bytes(change.getValue());
+        }
+    }
+
+    /** Returns the last change up to this revision, with version 0 for a deletion; null if the server has none. */
+    private @Nullable KeyValue lastChange(ByteString key, long revision) {
         try {
-            var request =
-                    RangeRequest.newBuilder().setKey(bytes(args.getFirst())).setRevision(revision);
+            var request = RangeRequest.newBuilder().setKey(key).setRevision(revision);
             var found = call(KVGrpc.getRangeMethod(), request.build());
-            return found.getKvsCount() == 0 ? null : found.getKvs(0);
+            if (found.getKvsCount() > 0) return found.getKvs(0);
         } catch (RpcException e) {
-            if (revision > 0 && e.text().contains("compacted")) return null;
+            if (e.text().equals(EtcdError.COMPACTED.text())) return null;
             throw e;
         }
+        if (deletions == null) deletions = deletions(key, 1, revision);
+        var deleted = deletions.floor(revision);
+        return deleted == null
+                ? null
+                : KeyValue.newBuilder().setKey(key).setModRevision(deleted).build();
+    }
+
+    /**
+     * Replays the deletions with a watch, because no range request can find them. A progress notification marks their
+     * end; the server ignores requests for one until the watch has caught up (spec W-20, W-23).
+     */
+    private NavigableSet<Long> deletions(ByteString key, long from, long to) {
+        var watch = WatchCreateRequest.newBuilder()
+                .setKey(key)
+                .setStartRevision(from)
+                .addFilters(FilterType.NOPUT);
+        var progress = WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build();
+        var timeout = flags().commandTimeout == null ? DEFAULT_WATCH_TIMEOUT : flags().timeout();
+        long started = System.nanoTime();
+        var found = new TreeSet<Long>();
+        try (var stream = client().stream(WatchGrpc.getWatchMethod())) {
+            stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
+            while (timeout.isZero() || System.nanoTime() - started < timeout.toNanos()) {
+                var response = BackupRecorder.next(stream, PROGRESS_INTERVAL_NANOS);
+                if (response == null) {
+                    stream.send(progress, false);
+                } else if (response.getCanceled()) {
+                    if (response.getCompactRevision() <= from) throw CommandException.error(response.getCancelReason());
+                    return deletions(key, response.getCompactRevision(), to);
+                } else if (response.getEventsCount() > 0) {
+                    response.getEventsList()
+                            .forEach(event -> found.add(event.getKv().getModRevision()));
+                } else if (!response.getCreated() && response.getHeader().getRevision() >= to) {
+                    return found;
+                }
+            }
+        }
+        throw CommandException.error(EtcdError.DEADLINE_EXCEEDED.text());
     }
 }

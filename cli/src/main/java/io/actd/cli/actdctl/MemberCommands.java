@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.common.CommandException;
 import io.actd.cli.common.Table;
+import io.actd.cli.rpc.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
@@ -34,9 +34,8 @@ final class MemberCommands extends CommandGroup {
         return "%16s".formatted(Long.toHexString(id));
     }
 
-    private static long id(String arg) {
-        return GoText.number(
-                arg, 16, false, "bad member ID arg (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
+    private static long id(RpcClient client, String arg) {
+        return MemberNames.read(client).id(arg, "bad member ID arg (", "), expecting ID in Hex");
     }
 
     @Command(name = "list", description = "Lists all members.")
@@ -130,12 +129,12 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Removes a member permanently: remove ID.")
+    @Command(name = "remove", description = "Removes a member permanently: remove NAME|ID.")
     static final class Remove extends ClientCommand {
         @Override
         int run() {
             requireArgs(1, 1, "member ID is not provided");
-            long id = id(args.getFirst());
+            long id = id(client(), args.getFirst());
             var request = MemberRemoveRequest.newBuilder().setID(id).build();
             var response = call(ClusterGrpc.getMemberRemoveMethod(), request);
             var header = response.getHeader();
@@ -144,7 +143,7 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "update", description = "Updates the peer URLs of a member: update ID --peer-urls URL,...")
+    @Command(name = "update", description = "Updates the peer URLs of a member: update NAME|ID --peer-urls URL,...")
     static final class Update extends ClientCommand {
         @Option(names = "--peer-urls", description = "new peer URLs")
         String peerUrls = "";
@@ -152,8 +151,8 @@ final class MemberCommands extends CommandGroup {
         @Override
         int run() {
             requireArgs(1, 1, "member ID is not provided");
-            long id = id(args.getFirst());
             if (peerUrls.isEmpty()) throw badArguments("member peer urls not provided");
+            long id = id(client(), args.getFirst());
             var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls.split(",")));
             var response = call(ClusterGrpc.getMemberUpdateMethod(), request.build());
             var header = response.getHeader();
@@ -162,12 +161,12 @@ final class MemberCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "promote", description = "Promotes a learner to a voting member: promote ID.")
+    @Command(name = "promote", description = "Promotes a learner to a voting member: promote NAME|ID.")
     static final class Promote extends ClientCommand {
         @Override
         int run() {
             requireArgs(1, 1, "member ID is not provided");
-            long id = id(args.getFirst());
+            long id = id(client(), args.getFirst());
             var request = MemberPromoteRequest.newBuilder().setID(id).build();
             var response = call(ClusterGrpc.getMemberPromoteMethod(), request);
             var header = response.getHeader();

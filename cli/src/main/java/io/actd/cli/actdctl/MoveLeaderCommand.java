@@ -1,6 +1,5 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.common.CommandException;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
@@ -9,25 +8,34 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "move-leader",
-        description = "Transfers leadership to another member: move-leader ID. The leader must be among the endpoints.")
+        description =
+                "Transfers leadership to another member: move-leader NAME|ID. The leader must be among the endpoints.")
 final class MoveLeaderCommand extends ClientCommand {
     @Override
     int run() {
         requireArgs(1, 1, "move-leader command needs 1 argument");
         requireFormat("simple", "json", "protobuf");
-        long target = GoText.number(args.getFirst(), 16, false, "", "", CommandException.BAD_ARGUMENTS);
         var settings = flags().settings();
+        var advice = "";
         for (var endpoint : settings.endpoints()) {
             try (var client = new RpcClient(settings.withEndpoint(endpoint))) {
                 var status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
                 long id = status.getHeader().getMemberId();
-                if (status.getLeader() != id) continue;
+                if (status.getIsLearner()) continue; // it does not list members (spec M-14)
+                var names = MemberNames.read(client);
+                long target = names.id(args.getFirst(), "", "");
+                if (status.getLeader() != id) {
+                    if (status.getLeader() != 0)
+                        advice = "\nAdd the leader, " + names.text(status.getLeader()) + ", to --endpoints.";
+                    continue;
+                }
                 var request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
                 var response = client.call(MaintenanceGrpc.getMoveLeaderMethod(), request);
                 var text = "Leadership transferred from " + Long.toHexString(id) + " to " + Long.toHexString(target);
+                printNote(() -> "The leader is now " + names.text(target) + ".");
                 return printFormatted(response, () -> println(text), null);
             }
         }
-        throw badArguments("no leader endpoint given at [" + String.join(" ", flags().endpoints) + "]");
+        throw badArguments("no leader endpoint given at [" + String.join(" ", flags().endpoints()) + "]" + advice);
     }
 }

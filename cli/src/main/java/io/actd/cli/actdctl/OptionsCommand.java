@@ -10,7 +10,8 @@ final class OptionsCommand extends ClientCommand {
         println("The following options can be passed to any command:\n");
         for (var flag : Objects.requireNonNull(spec).root().options()) {
             var text = String.join("", flag.description());
-            if (!text.isEmpty()) println("  %-28s%s".formatted(String.join(", ", flag.names()), text));
+            if (!text.isEmpty() && !flag.versionHelp())
+                println("  %-28s%s".formatted(String.join(", ", flag.names()), text));
         }
         return 0;
     }

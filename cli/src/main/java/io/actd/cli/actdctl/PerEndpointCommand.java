@@ -25,7 +25,7 @@ abstract class PerEndpointCommand extends ClientCommand {
                 names.addAll(member.getClientURLsList());
             }
         } else {
-            names.addAll(flags().endpoints);
+            names.addAll(flags().endpoints());
         }
         if (names.isEmpty()) throw CommandException.error("no endpoints");
         var settings = flags().settings();

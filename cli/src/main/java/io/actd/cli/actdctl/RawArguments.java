@@ -41,7 +41,7 @@ final class RawArguments {
         }
     }
 
-    private static String text(ByteString arg) {
+    static String text(ByteString arg) {
         if (arg.isValidUtf8()) return arg.toStringUtf8();
         var text = new StringBuilder();
         for (byte b : arg) text.append(b < 0 ? (char) (SURROGATE_BASE + (b & 0xff)) : (char) b);

@@ -40,7 +40,7 @@ final class SnapshotCommands extends CommandGroup {
             if (flags().urls().size() != 1) {
                 throw new CommandException(
                         NOT_SAVED,
-                        "snapshot must be requested to one selected node, not multiple " + flags().endpoints);
+                        "snapshot must be requested to one selected node, not multiple " + flags().endpoints());
             }
             var file = Path.of(args.getFirst()).toAbsolutePath();
             var part = file.resolveSibling(file.getFileName() + ".part");

@@ -10,8 +10,10 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,14 +27,13 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  actdctl top                           # until Ctrl-C",
+            "  actdctl top                           # until q or Ctrl-C",
             "  actdctl top /registry/ --depth 1",
             "  actdctl top --once -w json            # space usage only"
         })
 final class TopCommand extends ClientCommand {
     private static final long PAGE_BYTES = 2 << 20;
     private static final long MAX_PAGE_KEYS = 1000;
-    private static final String CLEAR = "\u001b[H\u001b[J";
 
     @Option(names = "--depth", description = "number of /-terminated segments per prefix (default ${DEFAULT-VALUE})")
     int depth = 2;
@@ -46,28 +47,47 @@ final class TopCommand extends ClientCommand {
     @Option(names = "--once", description = "prints the current usage and exits")
     boolean once;
 
-    private final boolean screen = Boolean.getBoolean("actd.screen");
+    /** Null if reports are printed one after the other. */
+    private @Nullable Screen screen;
 
     @Override
     int run() {
         requireArgs(0, 1, "top takes at most one argument: a prefix");
         requireFormat("simple", "json");
+        if (rows < 0) throw badArguments("--rows must not be negative");
+        var settings = flags().settings(); // may prompt for a password, so it comes before the screen
+        boolean interactive = Boolean.getBoolean("actd.screen") && !once && format().equals("simple");
+        try (var opened = interactive ? Screen.open(flags().out) : null) {
+            screen = opened;
+            report(settings);
+        } catch (RpcException | RpcClient.AuthenticationException e) {
+            if (!hasQuit()) throw e;
+        }
+        return 0;
+    }
+
+    private boolean hasQuit() {
+        return screen != null && screen.hasQuit();
+    }
+
+    private void report(RpcClient.Settings settings) {
         var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
         int given = args.isEmpty() ? 0 : bytes(args.getFirst()).size();
         boolean started = false;
-        while (true) {
-            try (var client = new RpcClient(flags().settings())) {
+        while (!hasQuit()) {
+            try (var client = new RpcClient(settings)) {
                 var prefixes = new PrefixStats(given, depth);
                 long revision = readAll(client, range, prefixes);
                 started = true;
                 if (once) {
                     printStats(prefixes, revision, 0);
-                    return 0;
+                    return;
                 }
                 follow(client, range, prefixes, revision);
             } catch (RpcException e) {
                 if (!started || e.code() != RpcException.UNAVAILABLE) throw e;
-                printError(e.text() + "; retrying");
+                if (screen == null) printError(e.text() + "; retrying");
+                else screen.show(List.of("retrying; press q to quit", e.text()));
             }
         }
     }
@@ -110,7 +130,7 @@ final class TopCommand extends ClientCommand {
         try (var stream = client.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
             printStats(prefixes, revision, 0);
-            for (long printed = System.nanoTime(); ; ) {
+            for (long printed = System.nanoTime(); !hasQuit(); ) {
                 long left = printed + everyNanos - System.nanoTime();
                 var response = left <= 0 ? null : BackupRecorder.next(stream, left);
                 if (response != null) {
@@ -137,20 +157,23 @@ final class TopCommand extends ClientCommand {
         long keys = all.stream().mapToLong(count -> count.keys).sum();
         long bytes = all.stream().mapToLong(count -> count.bytes).sum();
         long writes = all.stream().mapToLong(count -> count.writes).sum();
-        if (screen && !once) print(CLEAR);
+        var lines = new ArrayList<String>();
         if (format().equals("simple")) {
-            println(String.format(
+            lines.add(String.format(
                     Locale.ROOT,
-                    "revision %d, %d keys, %s, %.0f writes/s",
+                    "revision %d, %d keys, %s, %.0f writes/s%s",
                     revision,
                     keys,
                     ByteSizes.text(bytes),
-                    writes * per));
-            println(String.format("%10s %8s %9s %9s  %s", "KEYS", "SIZE", "WRITES/S", "BYTES/S", "PREFIX"));
+                    writes * per,
+                    screen == null ? "" : "; press q to quit"));
+            lines.add(String.format("%10s %8s %9s %9s  %s", "KEYS", "SIZE", "WRITES/S", "BYTES/S", "PREFIX"));
         }
         for (var count : all.subList(0, Math.min(rows, all.size()))) {
-            println(format().equals("simple") ? row(count, per) : json(count, revision, per));
+            lines.add(format().equals("simple") ? row(count, per) : json(count, revision, per));
         }
+        if (screen != null) screen.show(lines);
+        else lines.forEach(this::println);
         flush();
     }
 

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.Compare.CompareResult;
@@ -38,7 +39,7 @@ import picocli.CommandLine.ParameterException;
 final class TxnCommand extends ClientCommand {
     private static final int BAD_INPUT = 3;
     private static final Pattern COMPARE =
-            Pattern.compile("([^()]*)\\((.*?)\\)\\s*([<>=!]+)\\s*(\"(?:[^\"\\\\]|\\\\.)*\")\\s*");
+            Pattern.compile("([^()]*)\\((.*?)\\)\\s*([<>=!]+)\\s*(\"(?:[^\"\\\\]++|\\\\.)*+\")\\s*");
 
     @Option(
             names = {"-i", "--interactive"},
@@ -50,7 +51,8 @@ final class TxnCommand extends ClientCommand {
         requireArgs(0, 0, "txn command does not accept argument");
         requireFormat("simple", "json", "protobuf", "fields");
         var request = TxnRequest.newBuilder();
-        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        // One character per byte, because keys and values need not be UTF-8.
+        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
         for (var line : readSection("compares:", input)) request.addCompare(compare(line));
         for (var line : readSection("success requests (get, put, del):", input)) request.addSuccess(operation(line));
         for (var line : readSection("failure requests (get, put, del):", input)) request.addFailure(operation(line));
@@ -84,7 +86,7 @@ final class TxnCommand extends ClientCommand {
                     printError("unexpected end of input: each of the three sections must end with an empty line");
                     throw new CommandException(BAD_INPUT, "EOF");
                 }
-                lines.add(line.strip());
+                lines.add(RawArguments.text(ByteString.copyFrom(line.strip(), StandardCharsets.ISO_8859_1)));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -17,6 +17,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "actdutl",
         description = "Offline tool for the data directories and snapshots of actd and etcd.",
+        versionProvider = VersionCommand.class,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             OfflineSnapshotCommands.class,
@@ -46,6 +47,9 @@ public final class Actdutl implements Runnable {
             scope = ScopeType.INHERIT,
             description = "shows this help")
     boolean help;
+
+    @Option(names = "--version", versionHelp = true, description = "prints the version")
+    boolean version;
 
     @picocli.CommandLine.Spec
     picocli.CommandLine.Model.@org.jspecify.annotations.Nullable CommandSpec spec;

@@ -8,6 +8,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -26,10 +27,19 @@ public final class CommandRunner {
 
     /** Runs a command whose output {@code line} may redirect, and returns its exit status. */
     public static int run(CommandLine line, String... args) {
+        return run(line, line.getSubcommands().keySet(), args);
+    }
+
+    /**
+     * Runs a command that has registered only some of its subcommands, and returns its exit status.
+     *
+     * @param subcommands the names of all of them, for suggestions
+     */
+    public static int run(CommandLine line, Collection<String> subcommands, String... args) {
         line.setUsageHelpWidth(110);
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);
-        line.setParameterExceptionHandler(CommandRunner::onUsageError);
+        line.setParameterExceptionHandler((failure, given) -> onUsageError(failure, subcommands));
         line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr()));
         return line.execute(splitShortOption(args));
     }
@@ -45,23 +55,33 @@ public final class CommandRunner {
         return words;
     }
 
-    private static int onUsageError(ParameterException failure, String[] args) {
+    private static int onUsageError(ParameterException failure, Collection<String> rootCommands) {
         var command = failure.getCommandLine();
         var err = command.getErr();
         var name = command.getCommandSpec().qualifiedName();
-        err.println("Error: " + text(failure, name));
+        err.println("Error: "
+                + text(
+                        failure,
+                        name,
+                        command.getParent() == null
+                                ? rootCommands
+                                : command.getSubcommands().keySet()));
         err.println("Run '" + name + " --help' for usage.");
         err.flush();
         return CommandException.ERROR;
     }
 
-    private static @Nullable String text(ParameterException failure, String name) {
+    private static @Nullable String text(ParameterException failure, String name, Collection<String> subcommands) {
         if (failure instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
             var first = unmatched.getUnmatched().getFirst();
-            return first.startsWith("-")
-                    ? "unknown flag: " + first.replaceFirst("=.*", "")
-                    : "unknown command \"" + first + "\" for \"" + name + "\"";
+            if (!first.startsWith("-")) {
+                return "unknown command \"" + first + "\" for \"" + name + "\"" + Suggestions.text(first, subcommands);
+            }
+            var flag = first.replaceFirst("=.*", "");
+            var flags = failure.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
+                    .filter(known -> known.startsWith("--"));
+            return "unknown flag: " + flag + Suggestions.text(flag, flags.toList());
         }
         if (failure instanceof MissingParameterException missing
                 && !missing.getMissing().isEmpty()

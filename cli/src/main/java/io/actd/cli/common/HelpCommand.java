@@ -23,7 +23,9 @@ public final class HelpCommand implements Runnable {
         var line = Objects.requireNonNull(spec).root().commandLine();
         for (var name : path) {
             var next = line.getSubcommands().get(name);
-            if (next == null) throw CommandException.error("unknown command \"" + name + "\"");
+            if (next == null)
+                throw CommandException.error("unknown command \"" + name + "\""
+                        + Suggestions.text(name, line.getSubcommands().keySet()));
             line = next;
         }
         line.usage(line.getOut());

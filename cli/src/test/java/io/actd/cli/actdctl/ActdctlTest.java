@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
+import io.actd.testkit.SrvServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,10 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Cases that {@link RecordedCommandsTest} does not cover: large responses, files, and errors with advice. */
 class ActdctlTest {
@@ -93,13 +97,99 @@ class ActdctlTest {
                 tool.run("history", "versioned").out().replaceAll("revision [0-9]+, ", ""));
     }
 
+    private static String revisionOf(String... command) {
+        var args = Stream.concat(Stream.of(command), Stream.of("-w", "fields")).toArray(String[]::new);
+        return tool.run(args).out().replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1");
+    }
+
+    @Test
+    void historyOfDeletedKey_listsEveryGeneration() {
+        var first = revisionOf("put", "gone", "one");
+        var deleted = revisionOf("del", "gone");
+        var second = revisionOf("put", "gone", "two");
+        var last = revisionOf("del", "gone");
+        tool.run("put", "gone/other", "x");
+        assertEquals(
+                "revision %s, deleted\nrevision %s, version 1\ntwo\nrevision %s, deleted\nrevision %s, version 1\none\n"
+                        .formatted(last, second, deleted, first),
+                tool.run("history", "gone").out());
+        assertEquals(
+                "{\"key\":\"Z29uZQ==\",\"mod_revision\":" + last + ",\"deleted\":true}\n",
+                tool.run("history", "gone", "--limit", "1", "-w", "json").out());
+        assertTrue(tool.run("history", "never").err().contains("\"never\" never existed"));
+    }
+
+    @Test
+    void diffWithFromAndTo_ignoresTheirOrder() {
+        var from = revisionOf("put", "order", "old");
+        var to = revisionOf("put", "order", "new");
+        tool.run("put", "order", "later");
+        var forward = "- order old\n+ order new\n";
+        assertEquals(forward, tool.run("diff", "--to", to, "--from", from).out());
+        assertEquals(forward, tool.run("diff", "--to", to, "--rev", from).out());
+        assertEquals(128, tool.run("diff", "--to", to).exitCode());
+    }
+
+    @Test
+    void escapesInTxn_giveExactBytes() {
+        var value = "v".repeat(100_000);
+        var put = "\nput \"bin\\xff\\u00e9\\376\" \"" + value + "\"\n\n\n";
+        assertEquals("SUCCESS\n\nOK\n", tool.runWith(put, "txn").out());
+        assertEquals(
+                "\\x62\\x69\\x6e\\xff\\xc3\\xa9\\xfe\n\n",
+                tool.run("get", "bin", "--prefix", "--keys-only", "--hex").out());
+        assertEquals(
+                "SUCCESS\n",
+                tool.runWith("value(\"bin\\xffé\\xfe\") = \"" + value + "\"\n\n\n\n", "txn")
+                        .out());
+        assertEquals(3, tool.runWith("\nput \"\\xzz\" v\n\n\n", "txn").exitCode());
+    }
+
+    @Test
+    void discoverySrv_givesTheEndpointsToInspect() throws Exception {
+        int port = URI.create(tool.endpoint()).getPort();
+        try (var dns = new SrvServer("_etcd-client", List.of(port))) {
+            System.setProperty("java.naming.provider.url", dns.url());
+            var elsewhere = new ActdctlRunner("127.0.0.1:1");
+            var found = "http://localhost:" + port;
+            assertTrue(elsewhere
+                    .run("endpoint", "status", "-d", "example.org")
+                    .out()
+                    .startsWith(found + ", "));
+            assertTrue(elsewhere.run("defrag", "-d", "example.org").out().contains("member[" + found + "]"));
+        } finally {
+            System.clearProperty("java.naming.provider.url");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gte k,get",
+        "membr lock,member",
+        "member lst,list",
+        "help snap,snapshot",
+        "get k --prefx,--prefix",
+        "get k --endpoint=x,--endpoints",
+        "get k -prefix,--prefix"
+    })
+    void mistypedWord_getsASuggestion(String command, String suggestion) {
+        var result = tool.run(command.split(" "));
+        assertEquals(1, result.exitCode());
+        assertTrue(result.err().contains("\n\nDid you mean this?\n\t" + suggestion + "\n\n"), result.err());
+    }
+
+    @Test
+    void unrelatedWord_getsNoSuggestion() {
+        assertEquals(
+                "Error: unknown command \"frobnicate\" for \"actdctl\"\nRun 'actdctl --help' for usage.\n",
+                tool.run("frobnicate").err());
+    }
+
     @Test
     void diff_showsWhatChanged() {
         tool.run("put", "d/same", "x");
         tool.run("put", "d/old", "x");
-        var before = tool.run("put", "d/other", "1", "-w", "fields")
-                .out()
-                .replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1");
+        var before = revisionOf("put", "d/other", "1");
         tool.run("put", "d/other", "2");
         tool.run("del", "d/old");
         tool.run("put", "d/new", "x");

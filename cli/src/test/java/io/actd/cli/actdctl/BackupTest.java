@@ -222,6 +222,7 @@ class BackupTest {
         assertTrue(actdutl("backup", "verify", backup())
                 .startsWith("0 " + backup() + " is valid: 1 snapshots, 1 change files"));
         assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
+        tool.run("compaction", Long.toString(last));
         var between = PointInTime.text(sawMiddle.plusSeconds(1));
         assertEquals(
                 "a\n2\n",
@@ -416,10 +417,60 @@ class BackupTest {
         put("k", "other");
         save(Duration.ofHours(1));
         await(() -> log.stream().anyMatch(line -> line.contains("the store was restored")));
+        await(() -> log.getLast().startsWith("saved a snapshot"));
         awaitSaved(put("k", "3"));
         stopBackup();
-        assertEquals(2, new BackupDirectory(backup()).series().size());
+        var series = new BackupDirectory(backup()).series();
+        assertEquals(2, series.size());
         assertTrue(actdutl("backup", "verify", backup()).startsWith("0 "));
+
+        // Both histories have the revision after the restored one.
+        var refused = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("x"), "--at", first + 1);
+        assertTrue(refused.startsWith("1 Error: revision " + (first + 1) + " is ambiguous"), refused);
+        for (var one : series) assertTrue(refused.contains("--series " + one.name()), refused);
+        assertEquals(
+                "k\nother\n",
+                fromBackup("k", "--at", first + 1, "--series", series.getLast().name()));
+        try (var member =
+                restored("old", "--at", first + 1, "--series", series.getFirst().name())) {
+            assertEquals(
+                    "k\n2\n",
+                    new ActdctlRunner(member.clientUrls().getFirst())
+                            .run("get", "k")
+                            .out());
+        }
+    }
+
+    private String fromBackup(Object... args) {
+        var all = new ArrayList<>(List.of("get", "--backup", backup().toString()));
+        for (var arg : args) all.add(arg.toString());
+        var result = tool.run(all.toArray(String[]::new));
+        return result.out() + result.err();
+    }
+
+    @Test
+    void compactedRevision_isReadOnlyFromTheBackup() throws Exception {
+        for (var key : List.of("k/a", "k/b", "k/c", "other")) put(key, "1");
+        tool.run("del", "k/c");
+        save(Duration.ofHours(1));
+        awaitSaved(1);
+        tool.run("del", "k/b");
+        long wanted = put("k/d", "2");
+        var then = keyValues(tool, wanted);
+        put("k/a", "3");
+        long last = put("k/d", "4");
+        awaitSaved(last);
+        stopBackup();
+        tool.run("del", "k/d");
+        tool.run("compaction", Long.toString(last));
+
+        assertEquals(
+                "revision " + (last + 1) + ", deleted\nrevision " + last + ", version 2\n4\n",
+                tool.run("history", "k/d").out());
+        assertEquals(
+                then, fromBackup("", "--prefix", "--at", wanted, "-w", "json").replaceFirst(".*?\"kvs\"", ""));
+        assertEquals("k/a\n1\n", fromBackup("k/", "--prefix", "--rev", wanted, "--limit", 1));
+        assertEquals("k/d\n4\nk/a\n3\n", fromBackup("k/", "--prefix", "--order", "DESCEND"));
     }
 
     private static Path copyOf(Path from, Path to) throws IOException {

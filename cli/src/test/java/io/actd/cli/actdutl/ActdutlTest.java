@@ -87,6 +87,12 @@ class ActdutlTest {
     }
 
     @Test
+    void versionFlag_printsWhatTheCommandPrints() {
+        assertTrue(run("--version").out.startsWith("actdutl version: 3."));
+        assertEquals(run("version"), run("--version"));
+    }
+
+    @Test
     void invalidArguments_failAsInEtcdutl() { // spec ctl.md §1.2
         assertFails(128, "snapshot status requires exactly one argument", run("snapshot", "status"));
         assertFails(4, "unsupported output format", run("snapshot", "status", snapshot, "-w", "xml"));

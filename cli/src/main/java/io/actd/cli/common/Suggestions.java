@@ -1,0 +1,48 @@
+package io.actd.cli.common;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Suggests corrections for a mistyped command or flag. Picocli's own miss swapped letters in short words, e.g. {@code gte}. */
+final class Suggestions {
+    private static final int MAX_DISTANCE = 2;
+
+    private Suggestions() {}
+
+    /** Returns a paragraph in etcdctl's format to append to the error; empty if no name is similar. */
+    static String text(String typed, Collection<String> names) {
+        var word = withoutDashes(typed).toLowerCase(Locale.ROOT);
+        if (word.length() < 2) return "";
+        int closest = names.stream()
+                .mapToInt(name -> distance(word, withoutDashes(name)))
+                .reduce(MAX_DISTANCE, Math::min);
+        List<String> similar = names.stream()
+                .filter(name -> withoutDashes(name).startsWith(word) || distance(word, withoutDashes(name)) == closest)
+                .distinct()
+                .toList();
+        return similar.isEmpty()
+                ? ""
+                : similar.stream().collect(Collectors.joining("\n\t", "\n\nDid you mean this?\n\t", "\n"));
+    }
+
+    private static String withoutDashes(String name) {
+        return name.replaceFirst("^-+", "");
+    }
+
+    /** The Levenshtein distance. */
+    private static int distance(String from, String to) {
+        int[] row = IntStream.rangeClosed(0, to.length()).toArray();
+        for (int i = 0; i < from.length(); i++) {
+            int[] above = row.clone();
+            row[0] = i + 1;
+            for (int j = 0; j < to.length(); j++) {
+                int replace = above[j] + (from.charAt(i) == to.charAt(j) ? 0 : 1);
+                row[j + 1] = Math.min(replace, Math.min(row[j], above[j + 1]) + 1);
+            }
+        }
+        return row[to.length()];
+    }
+}
