@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>actd-pekko-persistence</artifactId>
   <name>actd pekko persistence</name>
-  <description>Durable state, snapshots and a journal for Pekko applications</description>
+  <description>Durable state, snapshots, a journal and a read journal for Pekko applications</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

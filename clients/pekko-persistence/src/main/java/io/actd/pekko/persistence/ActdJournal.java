@@ -1,20 +1,22 @@
 package io.actd.pekko.persistence;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.actd.client.AsyncStore;
 import io.actd.client.Bytes;
 import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
-import io.actd.client.Result;
 import io.actd.pekko.ActdStore;
+import io.actd.pekko.persistence.EventReader.Range;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -22,26 +24,24 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
-import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
  * A journal that keeps events in the store, for moderate loads: {@code pekko.persistence.journal.plugin =
  * actd.journal}. It accepts a write only if its sequence numbers are higher than all earlier ones, so if two actors
- * share a persistence ID, one of them fails at once.
+ * share a persistence ID, one of them fails at once. {@link ActdReadJournal} queries the events.
  */
 public final class ActdJournal extends AsyncWriteJournal {
-    /** etcd rejects transactions with more than 128 operations, and requests of more than 1.5 MiB. */
-    private static final int MAX_WRITES_PER_TXN = 100;
-
-    private static final int MAX_BYTES_PER_TXN = 1 << 20;
-    private static final int PAGE_SIZE = 100;
-
-    private record SerializedWrite(Bytes key, Bytes value, long first, long last) {}
+    /** etcd rejects transactions with more than 128 operations. */
+    private static final int DELETES_PER_TXN = 100;
 
     private final AsyncStore store;
     private final Serialization serialization;
-    private final String prefix;
+    private final JournalKeys keys;
+    private final EventReader reader;
+
+    /** A restarted actor must recover the events that its predecessor is still writing. */
+    private final PerIdSequencer sequencer = new PerIdSequencer();
 
     /** Called by Pekko. */
     public ActdJournal() {
@@ -49,101 +49,66 @@ public final class ActdJournal extends AsyncWriteJournal {
         var shared = ActdStore.get(system);
         this.store = shared.store().async();
         this.serialization = SerializationExtension.get(system);
-        this.prefix = shared.prefix() + "journal/";
-    }
-
-    /** Formats a number as 16 hex digits, so that keys sort numerically. */
-    private static String number(long sequence) {
-        return "%016x".formatted(sequence);
-    }
-
-    private static long number(KeyValue keyValue) {
-        return Long.parseLong(keyValue.asString(), 16);
-    }
-
-    private Keys highest(String id) {
-        return Keys.key(prefix + id + "\0highest");
-    }
-
-    private Keys deleted(String id) {
-        return Keys.key(prefix + id + "\0deleted");
-    }
-
-    private String events(String id) {
-        return prefix + id + "\0event/";
+        this.keys = new JournalKeys(shared.prefix());
+        this.reader = new EventReader(store, keys, serialization);
     }
 
     @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
         var results = new ArrayList<Optional<Exception>>();
-        var batches = new ArrayList<List<SerializedWrite>>();
-        long bytes = 0;
-        String id = "";
+        var writes = new ArrayList<EventBatch.Write>();
+        String id = ""; // the same in all messages
         for (var message : messages) {
             id = message.persistenceId();
-            SerializedWrite written;
             try {
-                var value = Bytes.of(serialization.serialize(message).get());
-                var key = Bytes.of(events(id) + number(message.highestSequenceNr()));
-                written = new SerializedWrite(key, value, message.lowestSequenceNr(), message.highestSequenceNr());
+                writes.add(EventBatch.Write.of(message, serialization, System.currentTimeMillis()));
+                results.add(Optional.empty());
             } catch (Exception e) { // Scala also throws checked ones
                 results.add(Optional.of(e)); // Pekko rejects these events, and continues
-                continue;
             }
-            results.add(Optional.empty());
-            bytes += written.value.length();
-            if (batches.isEmpty() || batches.getLast().size() == MAX_WRITES_PER_TXN || bytes > MAX_BYTES_PER_TXN) {
-                batches.add(new ArrayList<>());
-                bytes = written.value.length();
-            }
-            batches.getLast().add(written);
         }
-        CompletionStage<?> done = CompletableFuture.completedStage(null);
-        for (var batch : batches) {
-            var writer = id;
-            done = done.thenCompose(before -> write(writer, batch));
-        }
-        return FutureConverters.asScala(done.thenApply(all -> results));
+        return FutureConverters.asScala(writeAll(id, EventBatch.split(writes)).thenApply(done -> results));
     }
 
-    private CompletionStage<Result.TxnResult> write(String id, List<SerializedWrite> batch) {
-        var last = batch.getLast();
-        var below = new Condition(
-                highest(id),
-                Condition.Target.VALUE,
-                Condition.Operator.LESS,
-                0,
-                Bytes.of(number(batch.getFirst().first)));
-        var ops = new ArrayList<Op>();
-        for (var write : batch) ops.add(Op.put(write.key, write.value));
-        ops.add(Op.put(highest(id).from(), Bytes.of(number(last.last))));
-        return store.when(below)
-                .then(ops.toArray(Op[]::new))
-                .otherwise(Op.get(Keys.key(last.key)))
+    private CompletionStage<@Nullable Void> writeAll(String id, List<EventBatch> batches) {
+        return sequencer.then(id, () -> {
+            CompletionStage<@Nullable Void> done = completedStage(null);
+            for (var batch : batches) done = done.thenCompose(before -> write(id, batch, batch.firstSequence() == 1));
+            return done;
+        });
+    }
+
+    /** @param newId whether the ID is expected to have no events yet; a wrong guess costs a second transaction */
+    private CompletionStage<@Nullable Void> write(String id, EventBatch batch, boolean newId) {
+        var highest = keys.highest(id);
+        long first = batch.firstSequence();
+        var last = batch.lastWrite();
+        // A comparison of the value fails if the key does not exist.
+        var unwritten = newId
+                ? highest.isAbsent()
+                : new Condition(
+                        highest, Condition.Target.VALUE, Condition.Operator.LESS, 0, Bytes.of(JournalKeys.hex(first)));
+        return store.when(unwritten)
+                .then(batch.puts(keys, id, newId))
+                .otherwise(Op.get(Keys.key(keys.events(id).at(last.last()))), Op.get(highest))
                 .idempotent()
                 .commit()
-                .thenApply(done -> {
-                    boolean alreadyWritten = !done.succeeded()
-                            && done.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value));
-                    if (done.succeeded() || alreadyWritten)
-                        return done; // in the second case the first response was lost
+                .thenCompose(done -> {
+                    // The key already has this value if the first response was lost.
+                    if (done.succeeded()
+                            || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value())))
+                        return completedStage(null);
+                    var stored = done.getResult(1);
+                    if (JournalKeys.sequence(stored) < first)
+                        return write(id, batch, stored.first().isEmpty());
                     throw new ConcurrentModificationException(
-                            "another writer has written events of " + id + " from " + batch.getFirst().first + " on");
+                            "another writer has written events of " + id + " from " + first + " on");
                 });
     }
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
-        // Creates the key if it is missing, because each write compares with it.
-        var key = highest(id);
-        return FutureConverters.asScala(store.when(key.isAbsent())
-                .then(Op.put(key.from(), Bytes.of(number(0))))
-                .otherwise(Op.get(key))
-                .idempotent()
-                .commit()
-                .thenApply(done -> done.succeeded()
-                        ? 0L
-                        : done.getResult(0).first().map(ActdJournal::number).orElse(0L)));
+        return FutureConverters.asScala(sequencer.then(id, () -> reader.highest(id)));
     }
 
     @Override
@@ -152,60 +117,57 @@ public final class ActdJournal extends AsyncWriteJournal {
     }
 
     private CompletionStage<@Nullable Void> deleteTo(String id, long to) {
+        var deleted = keys.deleted(id);
         return store.when()
-                .then(Op.get(highest(id)), Op.get(deleted(id)))
+                .then(Op.get(keys.highest(id)), Op.get(deleted))
                 .commit()
                 .thenCompose(known -> {
-                    long highest =
-                            known.getResult(0).first().map(ActdJournal::number).orElse(0L);
-                    long before =
-                            known.getResult(1).first().map(ActdJournal::number).orElse(0L);
-                    long end = Math.max(before, Math.min(to, highest));
-                    var events = Keys.range(Bytes.of(events(id)), Bytes.of(events(id) + number(end + 1)));
-                    long seen = known.getResult(1)
-                            .first()
-                            .map(KeyValue::modRevision)
-                            .orElse(0L);
-                    return store.when(deleted(id).hasModRevision(seen))
-                            .then(Op.put(deleted(id).from(), Bytes.of(number(end))), Op.delete(events))
+                    long highest = JournalKeys.sequence(known.getResult(0));
+                    var before = known.getResult(1);
+                    long end = Math.max(JournalKeys.sequence(before), Math.min(to, highest));
+                    long seen = before.first().map(KeyValue::modRevision).orElse(0L);
+                    return store.when(deleted.hasModRevision(seen))
+                            .then(
+                                    Op.put(deleted.from(), Bytes.of(JournalKeys.hex(end))),
+                                    Op.delete(keys.events(id).between(0, end)))
                             .idempotent()
-                            .commit();
-                })
-                .thenCompose(done -> done.succeeded() ? CompletableFuture.completedStage(null) : deleteTo(id, to));
+                            .commit()
+                            .thenCompose(done -> done.succeeded() ? deleteTagEntries(id, end) : deleteTo(id, to));
+                });
+    }
+
+    /** Deletes the lists of tags last, so that the next deletion completes one that was interrupted. */
+    private CompletionStage<@Nullable Void> deleteTagEntries(String id, long to) {
+        var tagLists = keys.tagsOf(id).between(0, to);
+        return store.getAll(tagLists).thenCompose(found -> {
+            CompletionStage<@Nullable Void> done = completedStage(null);
+            if (found.keyValues().isEmpty()) return done;
+            var entries = found.keyValues().stream()
+                    .flatMap(list -> Stream.of(list.asString().split(JournalKeys.SEPARATOR, -1)))
+                    .distinct()
+                    .map(tag -> keys.tagIndex(tag, id).between(0, to));
+            var deletes =
+                    Stream.concat(entries, Stream.of(tagLists)).map(Op::delete).toList();
+            for (int i = 0; i < deletes.size(); i += DELETES_PER_TXN) {
+                var some = deletes.subList(i, Math.min(i + DELETES_PER_TXN, deletes.size()));
+                var txn = store.when().then(some.toArray(Op[]::new)).idempotent();
+                done = done.thenCompose(before -> txn.commit()).thenApply(result -> null);
+            }
+            return done;
+        });
     }
 
     @Override
     public Future<@Nullable Void> doAsyncReplayMessages(
             String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
-        return FutureConverters.asScala(store.get(Op.get(deleted(id))).thenCompose(known -> {
-            long first = Math.max(from, known.first().map(ActdJournal::number).orElse(0L) + 1);
-            return first > to || max <= 0 ? CompletableFuture.completedStage(null) : page(id, first, to, max, replay);
-        }));
+        return FutureConverters.asScala(replay(id, new Range(from, to), max, replay));
     }
 
-    /**
-     * Replays events starting at {@code from}. A write's key ends in its last sequence number, so the first key at or
-     * after {@code from} contains that event.
-     */
-    private CompletionStage<@Nullable Void> page(
-            String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
-        var rest = Keys.range(Bytes.of(events(id) + number(from)), Bytes.of(events(id) + "g"));
-        return store.get(Op.get(rest).limit(PAGE_SIZE)).thenCompose(page -> {
-            long next = from;
-            long left = max;
-            for (var keyValue : page.keyValues()) {
-                var write = serialization
-                        .deserialize(keyValue.value().toByteArray(), AtomicWrite.class)
-                        .get();
-                for (var event : CollectionConverters.asJava(write.payload())) {
-                    if (event.sequenceNr() < from) continue;
-                    if (event.sequenceNr() > to || left == 0) return CompletableFuture.completedStage(null);
-                    replay.accept(event);
-                    left--;
-                    next = event.sequenceNr() + 1;
-                }
-            }
-            return page.hasMore() ? page(id, next, to, left, replay) : CompletableFuture.completedStage(null);
+    private CompletionStage<@Nullable Void> replay(String id, Range range, long max, Consumer<PersistentRepr> replay) {
+        if (range.isEmpty() || max <= 0) return completedStage(null);
+        return reader.page(id, range).thenCompose(page -> {
+            page.events().stream().limit(max).forEach(replay);
+            return replay(id, page.rest(), max - page.events().size(), replay);
         });
     }
 }

@@ -75,14 +75,19 @@ public final class ActdSnapshotStore extends SnapshotStore {
                     id, sequence(candidate), payload.map(Payload::time).orElse(0L));
             if (payload.isEmpty() || !criteria.matches(metadata)) return newest(id, others, criteria);
             var snapshot = (Snapshot) payload.get().object(serialization);
+            var extra = payload.get().metadata();
+            if (extra != null) metadata = metadata.withMetadata(extra.object(serialization));
             return CompletableFuture.completedStage(Optional.of(SelectedSnapshot.create(metadata, snapshot.data())));
         });
     }
 
     @Override
     public Future<@Nullable Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-        var value = Payload.of(serialization, "", metadata.timestamp(), new Snapshot(snapshot))
-                .bytes();
+        var payload = Payload.of(serialization, "", metadata.timestamp(), new Snapshot(snapshot));
+        if (metadata.metadata().isDefined())
+            payload = payload.withMetadata(
+                    Payload.of(serialization, "", 0, metadata.metadata().get()));
+        var value = payload.bytes();
         var key = Bytes.of(key(metadata.persistenceId(), metadata.sequenceNr()));
         return FutureConverters.asScala(
                 store.when().then(Op.put(key, value)).idempotent().commit().handle((done, failure) -> {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A serialized object with its metadata.
@@ -18,12 +19,22 @@ import org.apache.pekko.serialization.Serializers;
  * @param serializer the serializer's ID in the actor system's configuration; 0 if there is no object
  * @param revision the revision that the writer gave a durable state; 0 for snapshots and in format version 1
  * @param writer the random ID of the plugin instance that wrote a durable state
+ * @param metadata the metadata of a snapshot, such as that of replicated event sourcing; null for none
  */
-record Payload(long time, String tag, int serializer, String manifest, Bytes object, long revision, long writer) {
+record Payload(
+        long time,
+        String tag,
+        int serializer,
+        String manifest,
+        Bytes object,
+        long revision,
+        long writer,
+        @Nullable Payload metadata) {
     private static final byte FORMAT_VERSION = 2;
+    private static final byte FORMAT_VERSION_WITH_METADATA = 3;
 
     static Payload none(String tag) {
-        return new Payload(System.currentTimeMillis(), tag, 0, "", Bytes.EMPTY, 0, 0);
+        return new Payload(System.currentTimeMillis(), tag, 0, "", Bytes.EMPTY, 0, 0, null);
     }
 
     static Payload of(Serialization serialization, String tag, long time, Object object) {
@@ -35,11 +46,16 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
                 Serializers.manifestFor(serializer, object),
                 Bytes.of(serialization.serialize(object).get()),
                 0,
-                0);
+                0,
+                null);
     }
 
     Payload asState(long newRevision, long newWriter) {
-        return new Payload(time, tag, serializer, manifest, object, newRevision, newWriter);
+        return new Payload(time, tag, serializer, manifest, object, newRevision, newWriter, metadata);
+    }
+
+    Payload withMetadata(Payload newMetadata) {
+        return new Payload(time, tag, serializer, manifest, object, revision, writer, newMetadata);
     }
 
     boolean isEmpty() {
@@ -55,7 +71,14 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
     Bytes bytes() {
         var bytes = new ByteArrayOutputStream(object.length() + 64);
         try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(FORMAT_VERSION);
+            if (metadata == null) {
+                out.writeByte(FORMAT_VERSION);
+            } else {
+                var nested = metadata.bytes();
+                out.writeByte(FORMAT_VERSION_WITH_METADATA);
+                out.writeInt(nested.length());
+                out.write(nested.toByteArray());
+            }
             out.writeLong(revision);
             out.writeLong(writer);
             out.writeLong(time);
@@ -72,8 +95,10 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
     static Payload of(Bytes bytes) {
         try (var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
             byte formatVersion = in.readByte();
-            if (formatVersion > FORMAT_VERSION)
+            if (formatVersion > FORMAT_VERSION_WITH_METADATA)
                 throw new IOException("written by a newer version, layout " + formatVersion);
+            var metadata =
+                    formatVersion == FORMAT_VERSION_WITH_METADATA ? of(Bytes.of(in.readNBytes(in.readInt()))) : null;
             long revision = formatVersion >= 2 ? in.readLong() : 0;
             long writer = formatVersion >= 2 ? in.readLong() : 0;
             return new Payload(
@@ -83,7 +108,8 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
                     in.readUTF(),
                     Bytes.of(in.readAllBytes()),
                     revision,
-                    writer);
+                    writer,
+                    metadata);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

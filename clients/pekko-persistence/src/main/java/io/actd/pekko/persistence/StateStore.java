@@ -1,17 +1,11 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.AsyncStore;
-import io.actd.client.Change;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
-import io.actd.client.Result;
-import io.actd.client.StoreException;
-import io.actd.client.Watch;
-import io.actd.client.WatchListener;
 import io.actd.pekko.ActdStore;
 import java.security.SecureRandom;
-import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +15,6 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.DeletedDurableState;
 import org.apache.pekko.persistence.query.DurableStateChange;
-import org.apache.pekko.persistence.query.NoOffset$;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
@@ -30,9 +23,7 @@ import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 
 /**
  * Durable state. Each id has one key, which is never deleted, so its version in the store is Pekko's revision of the state.
@@ -45,6 +36,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private static final long LATEST_REVISION = 0;
 
     private final AsyncStore store;
+    private final KeyFeed feed;
     private final Serialization serialization;
     private final String states;
     private final String tags;
@@ -54,6 +46,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     StateStore(ExtendedActorSystem system) {
         var shared = ActdStore.get(system);
         this.store = shared.store().async();
+        this.feed = new KeyFeed(store);
         this.serialization = SerializationExtension.get(system);
         this.states = shared.prefix() + "state/";
         this.tags = shared.prefix() + "state-tag/";
@@ -131,12 +124,6 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         });
     }
 
-    private static long revision(Offset offset) {
-        if (offset instanceof Sequence sequence) return sequence.value();
-        if (offset == NoOffset$.MODULE$) return 0;
-        throw new IllegalArgumentException("offsets are revisions of the store, not " + offset);
-    }
-
     private Source<DurableStateChange<Object>, NotUsed> read(
             Source<KeyValue, NotUsed> tagIndex, String tag, long revision) {
         return tagIndex.mapAsync(PARALLELISM, indexEntry -> load(indexEntry, tag, revision))
@@ -169,84 +156,19 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                 }));
     }
 
-    private static Source<KeyValue, NotUsed> after(Result.GetResult snapshot, long offset) {
-        return Source.from(snapshot.keyValues().stream()
-                .filter(indexEntry -> indexEntry.modRevision() > offset)
-                .sorted(Comparator.comparingLong(KeyValue::modRevision))
-                .toList());
-    }
-
     private Keys tagIndex(String tag) {
         return Keys.prefix(tags + tag + SEPARATOR);
     }
 
     @Override
     public Source<DurableStateChange<Object>, NotUsed> currentChanges(String tag, Offset offset) {
-        long from = revision(offset);
-        return Source.lazyCompletionStage(() -> store.getAll(tagIndex(tag)))
-                .mapMaterializedValue(ready -> NotUsed.getInstance())
-                .flatMapConcat(snapshot -> read(after(snapshot, from), tag, snapshot.revision()));
+        long from = KeyFeed.value(offset);
+        return feed.snapshot(tagIndex(tag))
+                .flatMapConcat(snapshot -> read(Source.from(KeyFeed.after(snapshot, from)), tag, snapshot.revision()));
     }
 
     @Override
     public Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
-        long from = revision(offset);
-        return Source.lazyCompletionStage(() -> store.getAll(tagIndex(tag)))
-                .mapMaterializedValue(ready -> NotUsed.getInstance())
-                .flatMapConcat(snapshot -> read(
-                        after(snapshot, from).concatLazy(follow(tagIndex(tag), snapshot.revision())),
-                        tag,
-                        LATEST_REVISION));
-    }
-
-    private Source<KeyValue, NotUsed> follow(Keys keys, long since) {
-        return Source.<KeyValue>queue(PARALLELISM, OverflowStrategy.backpressure())
-                .mapMaterializedValue(queue -> {
-                    store.watch(keys, since + 1, new TagIndexListener(queue, since))
-                            .whenComplete((watch, failure) -> {
-                                if (failure != null) queue.fail(failure);
-                                else queue.watchCompletion().whenComplete((done, end) -> close(watch));
-                            });
-                    return NotUsed.getInstance();
-                });
-    }
-
-    private static void close(Watch watch) {
-        watch.close();
-    }
-
-    /** Offers changes to the stream's queue and blocks on backpressure, which a watch listener may do. */
-    private static final class TagIndexListener implements WatchListener {
-        private final SourceQueueWithComplete<KeyValue> queue;
-        private long last;
-
-        TagIndexListener(SourceQueueWithComplete<KeyValue> queue, long since) {
-            this.queue = queue;
-            this.last = since;
-        }
-
-        @Override
-        public void onChange(Change change) {
-            if (!change.deleted()) offer(change.keyValue());
-        }
-
-        private void offer(KeyValue indexEntry) {
-            last = Math.max(last, indexEntry.modRevision());
-            queue.offer(indexEntry).toCompletableFuture().join();
-        }
-
-        @Override
-        public void onResync(Result.GetResult snapshot) {
-            long seen = last;
-            snapshot.keyValues().stream()
-                    .filter(indexEntry -> indexEntry.modRevision() > seen)
-                    .sorted(Comparator.comparingLong(KeyValue::modRevision))
-                    .forEach(this::offer);
-        }
-
-        @Override
-        public void onError(StoreException cause) {
-            queue.fail(cause);
-        }
+        return read(feed.live(tagIndex(tag), KeyFeed.value(offset)), tag, LATEST_REVISION);
     }
 }

@@ -3,12 +3,15 @@
  * same id, one of them fails. The keys of one id:
  *
  * <pre>
- * PREFIX state/ID              the state; its version in the store is Pekko's revision
- * PREFIX state-tag/TAG␀ID      written with each state of that tag
- * PREFIX journal/ID␀highest    highest sequence number ever written; stays when events are deleted
- * PREFIX journal/ID␀deleted    events up to this one are deleted
- * PREFIX journal/ID␀event/N    one atomic write, named by its last sequence number
- * PREFIX snapshot/ID␀N         one snapshot
+ * PREFIX state/ID                the state; its version in the store is Pekko's revision
+ * PREFIX state-tag/TAG␀ID        written with each state of that tag
+ * PREFIX journal/ID␀highest      highest sequence number ever written; stays when events are deleted
+ * PREFIX journal/ID␀deleted      events up to this one are deleted
+ * PREFIX journal/ID␀event/N      one atomic write, named by its last sequence number
+ * PREFIX journal/ID␀tags/N       the tags of one transaction, named by its last sequence number
+ * PREFIX journal-tag/TAG␀ID␀N    the sequence numbers in that transaction that have the tag
+ * PREFIX journal-id/ID           written with the first event
+ * PREFIX snapshot/ID␀N           one snapshot
  * </pre>
  */
 @NullMarked

@@ -28,6 +28,11 @@ class JournalIT {
     private ActorSystem system;
 
     static ActorSystem start(ActdCluster cluster) {
+        return start(cluster, "");
+    }
+
+    /** @param more settings in HOCON */
+    static ActorSystem start(ActdCluster cluster, String more) {
         var config = """
                 actd.endpoints = ["%s"]
                 pekko {
@@ -41,7 +46,8 @@ class JournalIT {
                   }
                 }
                 """.formatted(cluster.endpoints());
-        return ActorSystem.create("shop", ConfigFactory.parseString(config).withFallback(ConfigFactory.load()));
+        return ActorSystem.create(
+                "shop", ConfigFactory.parseString(config + more).withFallback(ConfigFactory.load()));
     }
 
     @BeforeEach
@@ -126,6 +132,17 @@ class JournalIT {
         assertEquals(List.of("snapshot new"), replayed("times", Recovery.create()));
         Ledger.ask(snapshots, new SnapshotProtocol.DeleteSnapshot(new SnapshotMetadata("times", 1, 0)));
         assertEquals(List.of("a"), replayed("times", Recovery.create()));
+    }
+
+    @Test
+    void snapshotWithMetadata_isLoadedWithIt() throws Exception {
+        var snapshots = Persistence.get(system).snapshotStoreFor("actd.snapshot", ConfigFactory.empty());
+        var metadata = new SnapshotMetadata("replicated", 1, 0).withMetadata("versions");
+        Ledger.ask(snapshots, new SnapshotProtocol.SaveSnapshot(metadata, "state"));
+        SnapshotProtocol.LoadSnapshotResult loaded = Ledger.ask(
+                snapshots, new SnapshotProtocol.LoadSnapshot("replicated", SnapshotSelectionCriteria.latest(), 1));
+        assertEquals("state", loaded.snapshot().get().snapshot());
+        assertEquals(metadata.metadata(), loaded.snapshot().get().metadata().metadata());
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.apache.pekko.persistence.journal.Tagged;
 
 /** A persistent actor that persists the events it receives and then replies. */
 final class Ledger extends AbstractPersistentActor {
@@ -99,7 +100,7 @@ final class Ledger extends AbstractPersistentActor {
                     var sender = getSender();
                     var left = new int[] {write.events.size()};
                     persistAll(write.events, event -> {
-                        events.add((String) event);
+                        events.add((String) (event instanceof Tagged tagged ? tagged.payload() : event));
                         if (--left[0] == 0) sender.tell(lastSequenceNr(), getSelf());
                     });
                 })

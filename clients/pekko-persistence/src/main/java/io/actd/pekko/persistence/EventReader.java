@@ -1,0 +1,68 @@
+package io.actd.pekko.persistence;
+
+import io.actd.client.AsyncStore;
+import io.actd.client.Op;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.serialization.Serialization;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Reads the events of a persistence ID, for recovery and for queries. Deleted events are left out. */
+record EventReader(AsyncStore store, JournalKeys keys, Serialization serialization) {
+    private static final int WRITES_PER_PAGE = 100;
+
+    /** A range of sequence numbers; both bounds are inclusive. */
+    record Range(long from, long to) {
+        static final Range EMPTY = new Range(1, 0);
+
+        boolean isEmpty() {
+            return from > to;
+        }
+    }
+
+    /** @param rest what remains to be read */
+    record Page(List<PersistentRepr> events, Range rest) {}
+
+    /** The highest sequence number ever written; 0 if there is none. */
+    CompletionStage<Long> highest(String id) {
+        return store.get(Op.get(keys.highest(id))).thenApply(JournalKeys::sequence);
+    }
+
+    /** Reads the first events of a range. */
+    CompletionStage<Page> page(String id, Range range) {
+        // A write's key ends in its last sequence number, which may lie beyond the range. Each write has an event.
+        long from = Math.max(1, range.from);
+        long limit = Math.clamp(range.to - from + 1, 1, WRITES_PER_PAGE);
+        return read(
+                id, range, Op.get(keys.events(id).between(from, Long.MAX_VALUE)).limit(limit));
+    }
+
+    /** Reads the events that an entry of a tag's index lists, and the events between them. */
+    CompletionStage<List<PersistentRepr>> events(TagEntry entry) {
+        var range = new Range(entry.sequences().getFirst(), entry.sequences().getLast());
+        return read(entry.id(), range, Op.get(keys.events(entry.id()).between(range.from, entry.last())))
+                .thenApply(Page::events);
+    }
+
+    private CompletionStage<Page> read(String id, Range range, Op.Get getWrites) {
+        return store.when().then(Op.get(keys.deleted(id)), getWrites).commit().thenApply(found -> {
+            long from = Math.max(range.from, JournalKeys.sequence(found.getResult(0)) + 1);
+            var writes = found.getResult(1);
+            var events = new ArrayList<PersistentRepr>();
+            long next = from;
+            for (var stored : writes.keyValues()) {
+                var write = serialization
+                        .deserialize(stored.value().toByteArray(), AtomicWrite.class)
+                        .get();
+                for (var event : CollectionConverters.asJava(write.payload()))
+                    if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
+                next = write.highestSequenceNr() + 1;
+                if (next > range.to) break;
+            }
+            return new Page(events, writes.hasMore() ? new Range(next, range.to) : Range.EMPTY);
+        });
+    }
+}

@@ -1,0 +1,311 @@
+package io.actd.pekko.persistence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import io.actd.client.Keys;
+import io.actd.client.Store;
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdTest;
+import io.actd.pekko.ActdStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.JournalProtocol;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.PersistentEnvelope;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.EventSeq;
+import org.apache.pekko.persistence.journal.ReadEventAdapter;
+import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+@ActdTest
+class ReadJournalIT {
+    private static final long END = Long.MAX_VALUE;
+
+    private ActorSystem system;
+    private ActdReadJournal queries;
+    private Store store;
+
+    /** Reads the event 7 as "7a" and "7b". */
+    public static final class Splitter implements ReadEventAdapter {
+        @Override
+        public EventSeq fromJournal(Object event, String manifest) {
+            return EventSeq.create(event + "a", event + "b");
+        }
+    }
+
+    @BeforeEach
+    void open(ActdCluster cluster) {
+        system = JournalIT.start(cluster, """
+                actd.prefix = "%s/"
+                actd.journal.event-adapters.splitter = "%s"
+                actd.journal.event-adapter-bindings { "java.lang.Integer" = splitter }
+                """.formatted(UUID.randomUUID(), Splitter.class.getName()));
+        queries = PersistenceQuery.get(system).getReadJournalFor(ActdReadJournal.class, ActdReadJournal.IDENTIFIER);
+        store = ActdStore.get(system).store();
+    }
+
+    @AfterEach
+    void close() {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
+    }
+
+    private static Tagged tagged(Object event, String... tags) {
+        return new Tagged(event, Set.of(tags));
+    }
+
+    private static void write(ActorRef ledger, Object... events) throws Exception {
+        Ledger.ask(ledger, new Ledger.Write(List.of(events)));
+    }
+
+    private static PersistentRepr event(String id, long sequence, Object payload) {
+        return PersistentRepr.apply(payload, sequence, id, "", false, ActorRef.noSender(), "writer");
+    }
+
+    private ActorRef journal() {
+        return Persistence.get(system).journalFor("", ConfigFactory.empty());
+    }
+
+    /** Sends one request with an atomic write for each event, as {@code persistAsync} does. */
+    private CompletableFuture<Object> send(List<PersistentRepr> events) {
+        var writes = events.stream().<PersistentEnvelope>map(AtomicWrite::apply).toList();
+        return Patterns.askWithReplyTo(
+                        journal(),
+                        replyTo -> new JournalProtocol.WriteMessages(
+                                CollectionConverters.asScala(writes).toList(), replyTo, 1),
+                        Duration.ofSeconds(30))
+                .toCompletableFuture();
+    }
+
+    private <T> List<T> all(Source<T, ?> source) {
+        return source.runWith(Sink.seq(), system).toCompletableFuture().join();
+    }
+
+    private List<Object> events(Source<EventEnvelope, ?> source) {
+        return all(source.map(EventEnvelope::event));
+    }
+
+    private SinkQueueWithCancel<Object> follow(Source<EventEnvelope, ?> source) {
+        return source.map(EventEnvelope::event).runWith(Sink.queue(), system);
+    }
+
+    private static <T> Optional<T> next(SinkQueueWithCancel<T> stream) {
+        return stream.pull().toCompletableFuture().join();
+    }
+
+    private List<Object> byTag(String tag) {
+        return events(queries.currentEventsByTag(tag, Offset.noOffset()));
+    }
+
+    private long countKeys(String prefix) {
+        return store.getAll(Keys.prefix(ActdStore.get(system).prefix() + prefix))
+                .count();
+    }
+
+    @Test
+    void taggedEvents_areRecoveredWithoutTheirWrapper() throws Exception {
+        write(Ledger.of(system, "p"), tagged("a", "red"), "b", tagged("c"));
+        assertEquals(List.of("a", "b", "c"), Ledger.ask(Ledger.of(system, "p"), Ledger.Ask.EVENTS));
+    }
+
+    @Test
+    void eventsByTag_areInCommitOrderAcrossIds() throws Exception {
+        var z = Ledger.of(system, "z");
+        write(z, tagged("1", "red", "rot"), "untagged", tagged("2", "redder"), tagged("3", "red"), "last");
+        write(Ledger.of(system, "ä"), tagged("4", "red"));
+        write(Ledger.of(system, "a"), tagged("5", "red"));
+        write(z, tagged("6", "red"));
+        assertEquals(List.of("1", "3", "4", "5", "6"), byTag("red"));
+        assertEquals(List.of("1"), byTag("rot"));
+        assertEquals(List.of(), byTag("re"));
+    }
+
+    @Test
+    void offsetOfAnyEvent_resumesWithTheNextEvenAfterCompaction() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        write(ledger, tagged("a", "t"), tagged("b", "t"), tagged("c", "t"));
+        write(ledger, tagged("d", "t"));
+        long revision = store.get(ActdStore.get(system).prefix() + "journal/p\0highest")
+                .orElseThrow()
+                .modRevision();
+        store.compact(store.put("other", ""));
+
+        var envelopes = all(queries.currentEventsByTag("t", Offset.noOffset()));
+        assertEquals(4, envelopes.size());
+        assertEquals(new Sequence(revision * 1_000_000), envelopes.getLast().offset());
+        for (int i = 0; i < envelopes.size(); i++) {
+            var offset = envelopes.get(i).offset();
+            var rest = envelopes.subList(i + 1, envelopes.size());
+            assertEquals(rest, all(queries.currentEventsByTag("t", offset)));
+            assertEquals(rest, all(queries.eventsByTag("t", offset).take(rest.size())));
+        }
+    }
+
+    @Test
+    void liveQueriesDuringWrites_returnEachEventOnce() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        var expected = IntStream.range(0, 150).<Object>mapToObj(i -> "e" + i).toList();
+        write(ledger, tagged("e0", "t"));
+        var streams = List.of(
+                follow(queries.eventsByTag("t", Offset.noOffset())),
+                follow(queries.eventsByPersistenceId("p", 0, END)));
+        for (var stream : streams) assertEquals(Optional.of("e0"), next(stream));
+        for (var event : expected.subList(1, 150))
+            ledger.tell(new Ledger.Write(List.of(tagged(event, "t"))), ActorRef.noSender());
+
+        assertEquals(
+                expected, events(queries.eventsByTag("t", Offset.noOffset()).take(150)));
+        for (var stream : streams)
+            for (var event : expected.subList(1, 150)) assertEquals(Optional.of(event), next(stream));
+        assertEquals(expected, events(queries.currentEventsByPersistenceId("p", 0, END)));
+    }
+
+    @Test
+    void eventsByPersistenceId_stayWithinBoundsAndComplete() throws Exception {
+        var bounded = follow(queries.eventsByPersistenceId("p", 3, 4));
+        var ledger = Ledger.of(system, "p");
+        write(ledger, "a");
+        write(ledger, "b", "c");
+        assertEquals(Optional.of("c"), next(bounded));
+        write(ledger, "d", "e");
+        assertEquals(Optional.of("d"), next(bounded));
+        assertEquals(Optional.empty(), next(bounded));
+
+        assertEquals(List.of("a", "b"), events(queries.currentEventsByPersistenceId("p", 0, 2)));
+        assertEquals(List.of(), events(queries.eventsByPersistenceId("unknown", 2, 1)));
+        assertEquals(List.of(), events(queries.currentEventsByPersistenceId("unknown", 0, END)));
+    }
+
+    @Test
+    void persistenceIds_listEachWriterOnce() throws Exception {
+        Ledger.ask(Ledger.of(system, "only recovered"), Ledger.Ask.EVENTS);
+        var z = Ledger.of(system, "z");
+        write(z, "a");
+        var live = queries.persistenceIds().runWith(Sink.queue(), system);
+        assertEquals(Optional.of("z"), next(live));
+        write(z, "b");
+        write(Ledger.of(system, "a"), "a");
+        assertEquals(Optional.of("a"), next(live));
+        assertEquals(List.of("z", "a"), all(queries.currentPersistenceIds()));
+    }
+
+    @Test
+    void deletedEvents_leaveQueriesAndTheTagIndex() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        var manyTags = IntStream.range(0, 124).mapToObj(i -> "t" + i).toArray(String[]::new);
+        write(ledger, tagged("a", manyTags));
+        write(ledger, tagged("b", "t0", ""), tagged("c", "t0"));
+        var offset = all(queries.currentEventsByTag("t0", Offset.noOffset()))
+                .getLast()
+                .offset();
+
+        Ledger.ask(ledger, new Ledger.Delete(2));
+        assertEquals(
+                List.of(offset),
+                all(queries.currentEventsByTag("t0", Offset.noOffset()).map(EventEnvelope::offset)));
+        assertEquals(List.of("c"), events(queries.currentEventsByPersistenceId("p", 0, END)));
+
+        Ledger.ask(ledger, new Ledger.Delete(END));
+        assertEquals(0, countKeys("journal-tag/") + countKeys("journal/p\0tags/"));
+    }
+
+    @Test
+    void tooManyTagsOrSeparatorInTag_rejectsOnlyThatEvent() throws Exception {
+        var ledger = Ledger.of(system, "p");
+        var tooMany = IntStream.range(0, 125).mapToObj(i -> "t" + i).toArray(String[]::new);
+        for (var event : List.of(tagged("a", tooMany), tagged("b", "t0\0p")))
+            ledger.tell(new Ledger.Write(List.of(event)), ActorRef.noSender());
+        write(ledger, tagged("c", "t0"));
+        assertEquals(List.of("rejected", "rejected", "c"), Ledger.ask(ledger, Ledger.Ask.EVENTS));
+        assertEquals(List.of("c"), byTag("t0"));
+        assertEquals(List.of("p"), all(queries.currentPersistenceIds()));
+    }
+
+    @Test
+    void requestLargerThanATransaction_isWrittenBeforeARecoveryReads() {
+        var events = new ArrayList<PersistentRepr>();
+        for (int i = 1; i <= 300; i++) events.add(event("p", i, tagged("e" + i, "all", "t" + i)));
+        send(events);
+        var recovered = Patterns.askWithReplyTo(
+                        journal(),
+                        replyTo -> new JournalProtocol.ReplayMessages(1, END, 0, "p", replyTo),
+                        Duration.ofSeconds(30))
+                .toCompletableFuture()
+                .join();
+        assertEquals(new JournalProtocol.RecoverySuccess(300), recovered);
+        assertEquals(IntStream.rangeClosed(1, 300).mapToObj(i -> "e" + i).toList(), byTag("all"));
+        assertEquals(List.of("e200"), byTag("t200"));
+    }
+
+    @Test
+    void envelope_hasMetadataAndTimestamp() {
+        send(List.of(event("p", 1, tagged("a", "t")).withMetadata("replica-1"))).join();
+        var envelope = all(queries.currentEventsByTag("t", Offset.noOffset())).getFirst();
+        assertEquals(Option.apply("replica-1"), envelope.eventMetadata());
+        assertTrue(envelope.timestamp() > 0);
+    }
+
+    @Test
+    void adapterSplitsAnEvent_restartSkipsNoPart() {
+        send(List.of(event("p", 1, tagged(7, "t")))).join();
+        var parts = all(queries.currentEventsByTag("t", Offset.noOffset()));
+        assertEquals(
+                List.of("7a", "7b"),
+                events(queries.currentEventsByTag("t", parts.getFirst().offset())));
+        assertEquals(
+                List.of(),
+                events(queries.currentEventsByTag("t", parts.getLast().offset())));
+    }
+
+    @Test
+    void offsetOfAnotherJournal_isRejected() {
+        var offset = Offset.timeBasedUUID(UUID.fromString("00000000-0000-1000-8000-000000000000"));
+        assertThrows(IllegalArgumentException.class, () -> queries.eventsByTag("t", offset));
+    }
+
+    @Test
+    void scalaDsl_hasCurrentAndLiveQueries() throws Exception {
+        var scala = assertInstanceOf(
+                ScalaReadJournal.class, PersistenceQuery.get(system).readJournalFor(ActdReadJournal.IDENTIFIER));
+        var ids = scala.persistenceIds().asJava().runWith(Sink.queue(), system);
+        var byId = follow(scala.eventsByPersistenceId("p", 0, END).asJava());
+        var byTag = follow(scala.eventsByTag("t", Offset.noOffset()).asJava());
+        write(Ledger.of(system, "p"), tagged("a", "t"));
+        assertEquals(Optional.of("p"), next(ids));
+        assertEquals(Optional.of("a"), next(byId));
+        assertEquals(Optional.of("a"), next(byTag));
+        assertEquals(List.of("p"), all(scala.currentPersistenceIds().asJava()));
+        assertEquals(
+                List.of("a"),
+                events(scala.currentEventsByPersistenceId("p", 0, END).asJava()));
+        assertEquals(
+                List.of("a"),
+                events(scala.currentEventsByTag("t", Offset.noOffset()).asJava()));
+    }
+}
