@@ -9,6 +9,7 @@
   <properties>
     <!-- As in actd-pekko. -->
     <pekko.version>1.2.1</pekko.version>
+    <pekko.projection.version>1.0.0</pekko.projection.version>
   </properties>
 
   <dependencies>
@@ -17,8 +18,15 @@
       <groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version>
       <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId></dependency>
+    <!-- Pekko Projection asks for older versions of these two. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-protobuf-v3_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId><version>${pekko.projection.version}</version></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.3.232</version></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version><scope>test</scope></dependency> <!-- ConsumerIT needs its jar -->
   </dependencies>
 
   <build>

@@ -1,6 +1,7 @@
 package io.actd.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Store;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example as a process, as a user would. */
 @ActdTest
@@ -106,6 +108,20 @@ class ExamplesIT {
             process.awaitExit();
             assertTrue(process.hasPrinted("wrote the report"), process.lines::toString);
         }
+    }
+
+    @Test
+    void salesProjectionKilled_countsEachSaleOnce(ActdCluster cluster, @TempDir Path dir) throws Exception {
+        var database = "jdbc:h2:" + dir.resolve("sales") + ";WRITE_DELAY=0";
+        var first = run(SalesProjection.class, cluster.endpoints(), database, "apple", "pear", "apple");
+        first.await("apple: 2 sold");
+        first.process.destroyForcibly().waitFor();
+
+        var second = run(SalesProjection.class, cluster.endpoints(), database, "apple", "plum");
+        second.await("plum: 1 sold");
+        second.process.destroyForcibly().waitFor();
+        assertTrue(second.hasPrinted("apple: 3 sold"), second.lines::toString);
+        assertFalse(second.hasPrinted("apple: 4") || second.hasPrinted("pear"), second.lines::toString);
     }
 
     @Test
