@@ -31,7 +31,7 @@ class Cluster:
              "--watch-progress-notify-interval=5s"]
             for i in range(members)
         ]  # fmt: skip
-        self.variables = {"ETCDCTL_ENDPOINTS": ",".join(self.urls)}
+        self.variables = {"ETCDCTL_ENDPOINTS": ",".join(self.urls), "ACTD_SERVER": str(server)}
         if tls:
             create_certificates(directory)
             # At the default bcrypt cost, some programs time out while they authenticate on a slow machine.

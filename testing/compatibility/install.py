@@ -1,5 +1,6 @@
 """Installs a program's dependencies with the package manager of its language."""
 
+import os
 import re
 import shutil
 import sys
@@ -14,6 +15,11 @@ def install(source, directory):
     match source.suffix:
         case ".sh":
             return ["sh", source]
+        case ".py" if needs[0][0].startswith("conda-forge::"):
+            if not (directory / "env/bin").exists():
+                run("micromamba", "create", "--yes", "--prefix", directory / "env", "--channel", "conda-forge", *needs[0])
+            path = f"PATH={directory}/env/bin:{os.environ['PATH']}"
+            return ["env", path, f"PYTHONPATH={source.parents[2]}", sys.executable, "-u", source]
         case ".py":
             # The system's Python, because PostgreSQL runs as another user who may not be able to read root's home.
             run(shutil.which("python3", path="/usr/bin") or sys.executable, "-m", "venv", "venv", cwd=directory)
