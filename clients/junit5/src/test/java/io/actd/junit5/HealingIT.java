@@ -4,15 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Store;
+import io.actd.testkit.Polling;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -62,12 +66,33 @@ class HealingIT {
         assertTrue(store.get("order/1").isEmpty());
     }
 
-    private static void post(ActdCluster cluster, String path, String json) throws IOException {
+    @RepeatedTest(2)
+    @Order(5)
+    @Tag("soak")
+    void memberRemoved_isBackForTheNextTest(ActdCluster cluster) throws IOException {
+        var status = post(cluster, "maintenance/status", "{}");
+        var leaderId = status.replaceFirst("(?s).*\"member_id\":\"(\\d+)\".*", "$1");
+        Polling.await(
+                "the cluster is healthy enough to remove a member",
+                Duration.ofSeconds(30),
+                Duration.ofMillis(200),
+                () -> {
+                    try {
+                        return Optional.of(post(cluster, "cluster/member/remove", "{\"ID\": \"" + leaderId + "\"}"));
+                    } catch (IOException unhealthy) {
+                        return Optional.empty();
+                    }
+                });
+    }
+
+    private static String post(ActdCluster cluster, String path, String json) throws IOException {
         var url = URI.create(cluster.leader().url() + "/v3/" + path).toURL();
         var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+        connection.setRequestProperty("Connection", "close"); // a kept connection would outlive its member
         connection.setDoOutput(true);
         connection.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
-        assertEquals(200, connection.getResponseCode());
-        connection.disconnect();
+        try (var response = connection.getInputStream()) {
+            return new String(response.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

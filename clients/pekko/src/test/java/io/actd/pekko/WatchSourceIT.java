@@ -68,6 +68,7 @@ class WatchSourceIT {
     @Test
     void stalledConsumer_stopsTheServerAndMissesNothing(ActdCluster cluster, Store store) {
         var changes = run(WatchSource.changes(store, prefix("a/"), 0));
+        Watchers.await(cluster, 1);
         var written = new ArrayList<Long>();
         while (written.size() < 22) written.add(store.put("a/x", MEBIBYTE));
         Watchers.await(cluster, 0);
