@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -49,5 +51,24 @@ public final class Pem {
             throw new GeneralSecurityException("invalid private key in " + file + ": " + e.getMessage(), e);
         }
         throw new GeneralSecurityException("no private key, or an encrypted one, in " + file);
+    }
+
+    /** Whether the public key accepts a signature of the private key. */
+    public static boolean isMatchingPair(PrivateKey own, PublicKey known) {
+        var algorithm =
+                switch (known.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> known.getAlgorithm(); // EdDSA
+                };
+        try {
+            var signer = Signature.getInstance(algorithm);
+            signer.initSign(own);
+            var verifier = Signature.getInstance(algorithm);
+            verifier.initVerify(known);
+            return verifier.verify(signer.sign());
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 }

@@ -95,7 +95,7 @@ final class Channels {
             call.next(TimeUnit.SECONDS.toNanos(1));
             return new IOException("the connection failed");
         } catch (RpcException e) {
-            var closed = "the server closed the connection immediately: if it requires TLS, use https:// and --cacert";
+            var closed = RpcException.TLS_ERRORS.closedImmediately();
             return new IOException(e.getCause() == null ? closed : e.text(), e.getCause());
         }
     }

@@ -1,7 +1,7 @@
 package io.actd.cli.rpc;
 
+import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.io.Serial;
 import java.net.ConnectException;
 import java.util.Objects;
@@ -15,6 +15,8 @@ public final class RpcException extends RuntimeException {
     public static final int UNKNOWN = 2;
     public static final int DEADLINE_EXCEEDED = 4;
     public static final int UNAVAILABLE = 14;
+
+    static final TlsErrors TLS_ERRORS = new TlsErrors("--cacert", "--cert and --key");
 
     @Serial
     private static final long serialVersionUID = 1L;
@@ -48,12 +50,7 @@ public final class RpcException extends RuntimeException {
         var text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
         if (cause instanceof ConnectException)
             return "connection refused; is the server running, and is --endpoints right?";
-        if (cause instanceof NotSslRecordException) return "the server does not use TLS: use http://";
-        if (text.contains("PKIX")) return "its certificate is not trusted: specify the CA with --cacert";
-        if (text.contains("certificate_required") || text.contains("bad_certificate")) {
-            return "the server requires a client certificate: use --cert and --key";
-        }
-        return text;
+        return TLS_ERRORS.explain(cause).orElse(text);
     }
 
     /** Returns the numeric gRPC status code. */

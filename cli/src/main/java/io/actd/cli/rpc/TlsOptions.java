@@ -2,6 +2,7 @@ package io.actd.cli.rpc;
 
 import io.actd.cli.common.CommandException;
 import io.actd.protocol.Pem;
+import io.actd.protocol.TlsErrors;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
@@ -10,9 +11,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactor
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +33,8 @@ public record TlsOptions(
             if (certificate != null && key != null) {
                 var chain = Pem.certificates(certificate);
                 var own = Pem.key(key);
-                if (!isMatchingPair(own, chain.getFirst().getPublicKey())) {
-                    throw CommandException.badArguments("tls: private key does not match public key: " + key
-                            + " does not belong to " + certificate);
+                if (!Pem.isMatchingPair(own, chain.getFirst().getPublicKey())) {
+                    throw CommandException.badArguments(TlsErrors.keyMismatch(key, certificate));
                 }
                 builder.keyManager(own, chain);
             }
@@ -45,24 +42,5 @@ public record TlsOptions(
             throw new IOException("cannot load certificates: " + e.getMessage(), e);
         }
         return builder.build();
-    }
-
-    /** Whether the public key accepts a signature of the private key. */
-    private static boolean isMatchingPair(PrivateKey own, PublicKey known) {
-        var algorithm =
-                switch (known.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> known.getAlgorithm(); // EdDSA
-                };
-        try {
-            var signer = Signature.getInstance(algorithm);
-            signer.initSign(own);
-            var verifier = Signature.getInstance(algorithm);
-            verifier.initVerify(known);
-            return verifier.verify(signer.sign());
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 }

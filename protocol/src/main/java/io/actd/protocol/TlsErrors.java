@@ -1,0 +1,45 @@
+package io.actd.protocol;
+
+import java.nio.file.Path;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Optional;
+
+/**
+ * Explains failed TLS handshakes to the user of a client.
+ *
+ * @param caOption how the user sets the trusted CAs, e.g. {@code --cacert}
+ * @param identityOption how the user sets the client certificate and its key
+ */
+public record TlsErrors(String caOption, String identityOption) {
+    /** The mistake behind a failed connection and its remedy; empty if the failure is not a known TLS mistake. */
+    public Optional<String> explain(Throwable failure) {
+        String explanation = null;
+        for (var cause = failure; cause != null; cause = cause.getCause()) {
+            var text = String.valueOf(cause.getMessage());
+            // By name, because each client has its own shaded Netty.
+            if (cause.getClass().getName().endsWith(".NotSslRecordException")) {
+                explanation = "the server does not use TLS: use http://";
+            } else if (cause instanceof CertificateExpiredException
+                    || cause instanceof CertificateNotYetValidException) {
+                explanation = "its certificate has expired or is not yet valid: " + text;
+            } else if (text.contains("PKIX")) {
+                explanation = "its certificate is not trusted: specify the CA with " + caOption;
+            } else if (text.contains("certificate_required") || text.contains("bad_certificate")) {
+                explanation =
+                        "the server requires a client certificate from a CA that it trusts: use " + identityOption;
+            }
+        }
+        return Optional.ofNullable(explanation);
+    }
+
+    /** The explanation for a server that closes a new connection without a response. */
+    public String closedImmediately() {
+        return "the server closed the connection immediately: if it requires TLS, use https:// and " + caOption;
+    }
+
+    /** The explanation for a private key that is not the key of the certificate. */
+    public static String keyMismatch(Path key, Path certificate) {
+        return "tls: private key does not match public key: " + key + " does not belong to " + certificate;
+    }
+}
