@@ -67,6 +67,16 @@ final class ActiveCalls {
         return call;
     }
 
+    /** Sends a request that changes nothing, and waits for the response. */
+    <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
+        return Store.await(call(method, request, Function.identity(), Idempotency.READ_ONLY));
+    }
+
+    /** Sends a request that must not be executed twice, and waits for the response. */
+    <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
+        return Store.await(call(method, request, Function.identity(), Idempotency.AT_MOST_ONCE));
+    }
+
     private CompletableFuture<String> login(Login login) {
         var request = AuthenticateRequest.newBuilder()
                 .setName(login.user())

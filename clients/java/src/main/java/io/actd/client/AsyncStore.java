@@ -101,9 +101,34 @@ public final class AsyncStore {
         return toStage(Session.open(rpc, timer, executor, ttl), Function.identity());
     }
 
+    /** {@link Store#grantLease}. */
+    public CompletionStage<Long> grantLease(Duration ttl) {
+        return toStage(rpc.grantLease(ttl), Function.identity());
+    }
+
+    /** {@link Store#renewLease}. */
+    public CompletionStage<Duration> renewLease(long lease) {
+        return toStage(rpc.renewLease(lease), Function.identity());
+    }
+
+    /** {@link Store#revokeLease}. */
+    public CompletionStage<Void> revokeLease(long lease) {
+        return toStage(rpc.revokeLease(lease), Function.identity());
+    }
+
+    /** {@link Store#lease}. */
+    public CompletionStage<Optional<LeaseInfo>> lease(long lease) {
+        return toStage(rpc.lease(lease), Function.identity());
+    }
+
+    /** {@link Store#leases}. */
+    public CompletionStage<List<Long>> leases() {
+        return toStage(rpc.leases(), Function.identity());
+    }
+
     /** {@link Store#watch(Keys, long, WatchListener)}; completes when the server has created the watch. */
     public CompletionStage<Watch> watch(Keys keys, long from, WatchListener listener) {
-        return awaitCreated(watches.open(keys, from, false, listener));
+        return watch(keys, WatchOptions.from(from), listener);
     }
 
     /** {@link Store#watch(Keys, WatchListener)}. */
@@ -118,7 +143,12 @@ public final class AsyncStore {
 
     /** {@link Store#watchWithPrevious}. */
     public CompletionStage<Watch> watchWithPrevious(Keys keys, long from, WatchListener listener) {
-        return awaitCreated(watches.open(keys, from, true, listener));
+        return watch(keys, WatchOptions.from(from).withPrevious(), listener);
+    }
+
+    /** {@link Store#watch(Keys, WatchOptions, WatchListener)}. */
+    public CompletionStage<Watch> watch(Keys keys, WatchOptions options, WatchListener listener) {
+        return awaitCreated(watches.open(keys, options, listener));
     }
 
     private CompletionStage<Watch> awaitCreated(WatchState watcher) {

@@ -53,6 +53,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final Q request;
     private final Function<A, R> result;
     private final Idempotency idempotency;
+    private final Interception interception;
     private final long deadline;
     private final long hedgeDelayNanos;
 
@@ -82,6 +83,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         this.request = request;
         this.result = result;
         this.idempotency = idempotency;
+        this.interception =
+                new Interception(method.getFullMethodName(), calls.settings().interceptors(), this);
         this.deadline = System.nanoTime() + timeout.toNanos();
         this.nextTickNanos = deadline;
         this.hedgeDelayNanos = Math.min(calls.settings().hedgeDelay().toNanos(), timeout.toNanos() / 3);
@@ -243,7 +246,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             running.remove(attempt);
             last = running.isEmpty();
             if (action == Action.OUTCOME_UNKNOWN) mayBeExecuted = true;
-            failures.put(attempt.endpoint.url, attempt.reason(status));
+            // An attempt that the deadline cut short knows less than the one before it.
+            if (attempt.abandoned && !attempt.sent) failures.putIfAbsent(attempt.endpoint.url, attempt.reason(status));
+            else failures.put(attempt.endpoint.url, attempt.reason(status));
             if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
                 action = Action.REJECTED;
             if (action == Action.LOGIN) tried.remove(attempt.endpoint);
@@ -309,7 +314,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         void start() {
             boolean started = false;
             try {
-                call.start(this, headers(token, ProtoConverter.needsLeader(request)));
+                var headers = headers(token, ProtoConverter.needsLeader(request));
+                interception.addHeadersTo(headers);
+                call.start(this, headers);
                 started = true;
                 call.request(2);
                 call.sendMessage(request);
@@ -333,8 +340,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         }
 
         String reason(Status status) {
-            return endpoint.url + ": "
-                    + (!abandoned ? ErrorClassifier.text(status) : sent ? "no response" : "no connection");
+            if (abandoned) return endpoint.url + (sent ? ": no response" : ": no connection");
+            return endpoint.url + ": " + (sent ? ErrorClassifier.text(status) : endpoint.connectionFailure(status));
         }
 
         @Override

@@ -35,15 +35,27 @@ public record Condition(Keys keys, Target target, Operator operator, long number
     }
 
     /**
-     * Negates a condition on a single key.
+     * Negates a condition on a single key, or {@link Keys#exists} or {@link Keys#isAbsent} on a range. For any other
+     * equality on a range, the result requires the opposite of every key in it. A condition on the value of a missing
+     * key is false, and so is its negation.
      *
-     * @throws IllegalStateException if the operator is GREATER or LESS
+     * @throws IllegalStateException for any other GREATER or LESS on a range or a value, whose opposite etcd cannot
+     *     express; use the transaction's {@code otherwise} branch
      */
     public Condition not() {
+        if (equals(keys.exists())) return keys.isAbsent();
         return switch (operator) {
             case EQUAL -> new Condition(keys, target, Operator.NOT_EQUAL, number, value);
             case NOT_EQUAL -> new Condition(keys, target, Operator.EQUAL, number, value);
-            case GREATER, LESS -> throw new IllegalStateException("only EQUAL and NOT_EQUAL can be negated");
+            case GREATER -> withBound(Operator.LESS, Math.incrementExact(number));
+            case LESS -> withBound(Operator.GREATER, Math.decrementExact(number));
         };
+    }
+
+    private Condition withBound(Operator opposite, long bound) {
+        if (target == Target.VALUE || !keys.isSingleKey())
+            throw new IllegalStateException(
+                    operator + " on a range or a value cannot be negated; use the transaction's otherwise branch");
+        return new Condition(keys, target, opposite, bound, value);
     }
 }

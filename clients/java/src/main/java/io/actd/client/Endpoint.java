@@ -1,12 +1,16 @@
 package io.actd.client;
 
+import io.actd.protocol.TlsErrors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.net.URI;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
@@ -24,6 +28,8 @@ final class Endpoint {
     /** gRPC logs every failed DNS lookup with a stack trace. Calls and watches report the failure themselves. */
     private static final Logger CHANNEL_LOGGER = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
+    private static final TlsErrors TLS_ERRORS = new TlsErrors("Tls.trusting", "Tls.withIdentity");
+
     static {
         CHANNEL_LOGGER.setLevel(Level.SEVERE);
         NameResolverRegistry.getDefaultRegistry().register(new UnderscoreNameResolverProvider());
@@ -31,10 +37,11 @@ final class Endpoint {
 
     final String url;
     final ManagedChannel channel;
+    private final boolean secure;
     private final AtomicLong lastReconnectNanos = new AtomicLong(System.nanoTime());
 
     Endpoint(URI url, Settings settings) {
-        boolean secure = url.getScheme() == null
+        this.secure = url.getScheme() == null
                 ? settings.tls() != null
                 : url.getScheme().equalsIgnoreCase("https");
         this.url = url.getScheme() == null ? (secure ? "https:" : "http:") + url : url.toString();
@@ -52,7 +59,22 @@ final class Endpoint {
         } else {
             builder.usePlaintext();
         }
+        if (settings.namespace().length() > 0) builder.intercept(new NamespaceInterceptor(settings.namespace()));
         this.channel = builder.build();
+    }
+
+    /** Says why a call failed before it was sent, that is, why there is no connection. */
+    String connectionFailure(Status status) {
+        var cause = status.getCause();
+        if (cause == null || cause instanceof ClosedChannelException) {
+            if (status.getCode() != Status.Code.UNAVAILABLE) return ErrorClassifier.text(status);
+            return secure
+                    ? "the server closed the connection during the TLS handshake: if it does not use TLS, use http://"
+                    : TLS_ERRORS.closedImmediately();
+        }
+        return TLS_ERRORS
+                .explain(cause)
+                .orElseGet(() -> Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
 
     /** Reconnects at once. After failures gRPC backs off for up to two minutes, which is too long for a new call. */

@@ -68,7 +68,21 @@ public sealed interface Op {
         /** Ascending by create revision. */
         OLDEST_FIRST,
         /** Descending by create revision. */
-        NEWEST_FIRST
+        NEWEST_FIRST,
+        /** Descending by key. */
+        KEY_DESCENDING,
+        /** Ascending by the revision of the last write. */
+        MOD_REVISION,
+        /** Descending by the revision of the last write. */
+        MOD_REVISION_DESCENDING,
+        /** Ascending by version. */
+        VERSION,
+        /** Descending by version. */
+        VERSION_DESCENDING,
+        /** Ascending by value, compared as unsigned bytes. */
+        VALUE,
+        /** Descending by value, compared as unsigned bytes. */
+        VALUE_DESCENDING
     }
 
     /** What a read returns. */
@@ -90,7 +104,12 @@ public sealed interface Op {
     record Put(Bytes key, Bytes value, long lease, boolean previous) implements Op {
         /** Attaches the key to the session's lease, so that it is deleted when the lease expires or is revoked. */
         public Put withSession(Session session) {
-            return new Put(key, value, session.lease(), previous);
+            return withLease(session.lease());
+        }
+
+        /** Attaches the key to a lease, for example one from {@link Store#grantLease}. */
+        public Put withLease(long lease) {
+            return new Put(key, value, lease, previous);
         }
 
         /** Requests the previous key-value in the result. */

@@ -3,8 +3,10 @@ package io.actd.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
@@ -13,10 +15,13 @@ import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseOp;
+import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import java.time.Duration;
+import java.util.Optional;
 
 /** Converts between the types of this package and etcd's protobuf messages. */
 final class ProtoConverter {
@@ -24,6 +29,7 @@ final class ProtoConverter {
 
     /** Whether the request needs a leader. A member without one should reject it instead of letting the client wait. */
     static boolean needsLeader(Object request) {
+        if (request instanceof StatusRequest || request instanceof DefragmentRequest) return false;
         return !(request instanceof RangeRequest range && range.getSerializable());
     }
 
@@ -36,7 +42,7 @@ final class ProtoConverter {
         return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
     }
 
-    private static Bytes bytes(ByteString bytes) {
+    static Bytes bytes(ByteString bytes) {
         return Bytes.wrap(bytes.toByteArray());
     }
 
@@ -71,6 +77,14 @@ final class ProtoConverter {
             case KEY -> {}
             case OLDEST_FIRST -> request.setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND);
             case NEWEST_FIRST -> request.setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.DESCEND);
+            case KEY_DESCENDING -> request.setSortOrder(SortOrder.DESCEND);
+            case MOD_REVISION -> request.setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.ASCEND);
+            case MOD_REVISION_DESCENDING ->
+                request.setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND);
+            case VERSION -> request.setSortTarget(SortTarget.VERSION).setSortOrder(SortOrder.ASCEND);
+            case VERSION_DESCENDING -> request.setSortTarget(SortTarget.VERSION).setSortOrder(SortOrder.DESCEND);
+            case VALUE -> request.setSortTarget(SortTarget.VALUE).setSortOrder(SortOrder.ASCEND);
+            case VALUE_DESCENDING -> request.setSortTarget(SortTarget.VALUE).setSortOrder(SortOrder.DESCEND);
         }
         return request.build();
     }
@@ -169,5 +183,14 @@ final class ProtoConverter {
             case RESPONSE_TXN -> txnResult(response.getResponseTxn());
             case RESPONSE_NOT_SET -> throw new IllegalStateException("empty response in a transaction");
         };
+    }
+
+    static Optional<LeaseInfo> leaseInfo(LeaseTimeToLiveResponse response) {
+        if (response.getTTL() < 0) return Optional.empty();
+        return Optional.of(new LeaseInfo(
+                response.getID(),
+                Duration.ofSeconds(response.getGrantedTTL()),
+                Duration.ofSeconds(response.getTTL()),
+                response.getKeysList().stream().map(ProtoConverter::bytes).toList()));
     }
 }

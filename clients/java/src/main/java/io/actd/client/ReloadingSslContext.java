@@ -1,9 +1,12 @@
 package io.actd.client;
 
 import io.actd.protocol.Pem;
+import io.actd.protocol.TlsErrors;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,16 +46,22 @@ final class ReloadingSslContext extends SslContext {
     static SslContext context(@Nullable Tls tls) {
         try {
             return new ReloadingSslContext(tls != null ? tls : new Tls(null, null, null));
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException("cannot read certificates: " + e, e);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("cannot read certificates: " + e.getMessage(), e);
         }
     }
 
     private static SslContext build(Tls tls) throws IOException, GeneralSecurityException {
-        var builder = GrpcSslContexts.forClient();
+        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         if (tls.trustedCa() != null) builder.trustManager(Pem.certificates(tls.trustedCa()));
         if (tls.certificate() != null && tls.key() != null) {
-            builder.keyManager(Pem.key(tls.key()), Pem.certificates(tls.certificate()));
+            var key = Pem.key(tls.key());
+            var chain = Pem.certificates(tls.certificate());
+            if (!Pem.isMatchingPair(key, chain.getFirst().getPublicKey()))
+                throw new GeneralSecurityException(TlsErrors.keyMismatch(tls.key(), tls.certificate()));
+            builder.keyManager(key, chain);
         }
         return builder.build();
     }

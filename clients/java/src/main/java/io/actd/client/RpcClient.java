@@ -7,7 +7,10 @@ import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseStatus;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
@@ -15,6 +18,7 @@ import io.actd.protocol.api.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -144,6 +148,43 @@ final class RpcClient {
     CompletableFuture<Void> revoke(long lease) {
         var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
         return calls.call(LeaseGrpc.getLeaseRevokeMethod(), request, done -> null, Idempotency.IDEMPOTENT);
+    }
+
+    CompletableFuture<Long> grantLease(Duration ttl) {
+        if (!ttl.isPositive()) throw new IllegalArgumentException("the TTL must be positive: " + ttl);
+        return grant(ttl.plusNanos(999_999_999).toSeconds()).thenApply(GrantedLease::id);
+    }
+
+    CompletableFuture<Duration> renewLease(long lease) {
+        return keepAlive(lease, calls.settings().timeout()).thenApply(seconds -> {
+            if (seconds <= 0) throw new LeaseNotFoundException("etcdserver: requested lease not found", "NOT_FOUND");
+            return Duration.ofSeconds(seconds);
+        });
+    }
+
+    /** A missing lease counts as revoked, because a retry cannot tell whether its first attempt has revoked it. */
+    CompletableFuture<Void> revokeLease(long lease) {
+        return revoke(lease)
+                .exceptionallyCompose(failure -> failure instanceof LeaseNotFoundException
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    CompletableFuture<Optional<LeaseInfo>> lease(long lease) {
+        var request =
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+        return calls.call(
+                LeaseGrpc.getLeaseTimeToLiveMethod(), request, ProtoConverter::leaseInfo, Idempotency.READ_ONLY);
+    }
+
+    CompletableFuture<List<Long>> leases() {
+        return calls.call(
+                LeaseGrpc.getLeaseLeasesMethod(),
+                LeaseLeasesRequest.getDefaultInstance(),
+                response -> response.getLeasesList().stream()
+                        .map(LeaseStatus::getID)
+                        .toList(),
+                Idempotency.READ_ONLY);
     }
 
     /** A granted lease and its TTL in seconds. */

@@ -1,10 +1,13 @@
 package io.actd.client;
 
+import static java.util.Objects.requireNonNull;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +19,17 @@ import org.jspecify.annotations.Nullable;
  * @param hedgeDelay after this time without a response, an idempotent request is also sent to another endpoint
  * @param login the credentials; null for none
  * @param tls the trusted CAs and the client certificate; null for the JDK's CAs and no certificate
+ * @param namespace the prefix that is added to every key; empty for none
+ * @param interceptors observe every request, in this order
  */
 public record Settings(
         List<URI> endpoints,
         Duration timeout,
         Duration hedgeDelay,
         @Nullable Login login,
-        @Nullable Tls tls) {
+        @Nullable Tls tls,
+        Bytes namespace,
+        List<CallInterceptor> interceptors) {
     private static final int MAX_PORT = 65_535;
 
     /** Name and password of a user. */
@@ -42,6 +49,8 @@ public record Settings(
      */
     public Settings {
         endpoints = List.copyOf(endpoints);
+        interceptors = List.copyOf(interceptors);
+        requireNonNull(namespace, "namespace");
         if (endpoints.isEmpty()) throw new IllegalArgumentException("no endpoint given, e.g. http://127.0.0.1:2379");
         if (!timeout.isPositive() || !hedgeDelay.isPositive())
             throw new IllegalArgumentException("timeout and hedge delay must be positive");
@@ -49,6 +58,12 @@ public record Settings(
         if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme())))
             throw new IllegalArgumentException(
                     "certificates are given, but all endpoints begin with http://: " + endpoints);
+    }
+
+    /** Creates settings without a namespace or interceptors. */
+    public Settings(
+            List<URI> endpoints, Duration timeout, Duration hedgeDelay, @Nullable Login login, @Nullable Tls tls) {
+        this(endpoints, timeout, hedgeDelay, login, tls, Bytes.EMPTY, List.of());
     }
 
     /**
@@ -84,17 +99,17 @@ public record Settings(
 
     /** Returns a copy with another timeout for each call. */
     public Settings withTimeout(Duration timeout) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors);
     }
 
     /** Returns a copy with another delay after which an idempotent request is also sent to a second endpoint. */
     public Settings withHedgeDelay(Duration hedgeDelay) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors);
     }
 
     /** Returns a copy that authenticates as this user. */
     public Settings withLogin(String user, String password) {
-        return new Settings(endpoints, timeout, hedgeDelay, new Login(user, password), tls);
+        return new Settings(endpoints, timeout, hedgeDelay, new Login(user, password), tls, namespace, interceptors);
     }
 
     /**
@@ -103,6 +118,28 @@ public record Settings(
      * @throws IllegalArgumentException if all endpoints begin with {@code http://}, which is never encrypted
      */
     public Settings withTls(Tls tls) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors);
+    }
+
+    /**
+     * Returns a copy that confines the client to the keys under {@code prefix}, like etcd's Go package {@code namespace}.
+     * The prefix is added to the keys of all reads, writes, conditions, watches and recipes, and removed from their
+     * results. It does not apply to the permissions of {@link AuthAdmin}.
+     *
+     * @param prefix used as it is, so it should end with a separator, e.g. {@code shop/}
+     */
+    public Settings withNamespace(String prefix) {
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, Bytes.of(prefix), interceptors);
+    }
+
+    /** Returns a copy with one more interceptor. */
+    public Settings withInterceptor(CallInterceptor interceptor) {
+        var all = Stream.concat(interceptors.stream(), Stream.of(interceptor)).toList();
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, all);
+    }
+
+    /** Returns a copy with only this endpoint. */
+    Settings withEndpoint(String endpoint) {
+        return new Settings(List.of(url(endpoint)), timeout, hedgeDelay, login, tls, namespace, interceptors);
     }
 }

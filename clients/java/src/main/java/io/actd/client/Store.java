@@ -83,7 +83,7 @@ public final class Store implements AutoCloseable {
         return known;
     }
 
-    private static <R> R await(Future<R> call) {
+    static <R> R await(Future<R> call) {
         try {
             return call.get();
         } catch (ExecutionException e) {
@@ -105,7 +105,6 @@ public final class Store implements AutoCloseable {
         return async;
     }
 
-    /** For tests, which also send requests that this API does not offer. */
     ActiveCalls calls() {
         return calls;
     }
@@ -191,6 +190,51 @@ public final class Store implements AutoCloseable {
         return await(Session.open(rpc, timer, executor, ttl));
     }
 
+    /**
+     * Grants a lease that the client does not keep alive, and returns its ID. Keys written with {@link Op.Put#withLease}
+     * are deleted when it expires, whether or not this process still runs.
+     *
+     * @param ttl rounded up to seconds; the store may grant more
+     * @throws IllegalArgumentException if {@code ttl} is not positive
+     */
+    public long grantLease(Duration ttl) {
+        return await(rpc.grantLease(ttl));
+    }
+
+    /**
+     * Renews a lease once, and returns its new TTL.
+     *
+     * @throws LeaseNotFoundException if it has expired or was revoked
+     */
+    public Duration renewLease(long lease) {
+        return await(rpc.renewLease(lease));
+    }
+
+    /** Revokes a lease, which deletes its keys. Does nothing if the lease does not exist. */
+    public void revokeLease(long lease) {
+        await(rpc.revokeLease(lease));
+    }
+
+    /** Reads the TTL and the keys of a lease; empty if it has expired or was revoked. */
+    public Optional<LeaseInfo> lease(long lease) {
+        return await(rpc.lease(lease));
+    }
+
+    /** The IDs of all leases in the store, including those of sessions. */
+    public List<Long> leases() {
+        return await(rpc.leases());
+    }
+
+    /** Administers the members of the cluster. */
+    public ClusterAdmin cluster() {
+        return new ClusterAdmin(calls);
+    }
+
+    /** Administers users and roles. */
+    public AuthAdmin auth() {
+        return new AuthAdmin(calls);
+    }
+
     /** Watches one key from now on. */
     public Watch watch(String key, WatchListener listener) {
         return watch(Keys.key(key), listener);
@@ -207,12 +251,26 @@ public final class Store implements AutoCloseable {
      * @param from the first revision whose changes the listener receives; 0 for "from now on"
      */
     public Watch watch(Keys keys, long from, WatchListener listener) {
-        return awaitCreated(watches.open(keys, from, false, listener));
+        return watch(keys, WatchOptions.from(from), listener);
     }
 
     /** Like {@link #watch(Keys, long, WatchListener)}, but each change also contains the previous key-value. */
     public Watch watchWithPrevious(Keys keys, long from, WatchListener listener) {
-        return awaitCreated(watches.open(keys, from, true, listener));
+        return watch(keys, WatchOptions.from(from).withPrevious(), listener);
+    }
+
+    /** Watches keys with options, e.g. {@code WatchOptions.fromNow().onlyDeletes()}. */
+    public Watch watch(Keys keys, WatchOptions options, WatchListener listener) {
+        return awaitCreated(watches.open(keys, options, listener));
+    }
+
+    /**
+     * Asks for a {@link WatchListener#onProgress} call on all watches of this client, without waiting for it. The member
+     * ignores the request while any of them is catching up or starts at a revision that the store has not reached yet,
+     * so repeat it until the listener is called.
+     */
+    public void requestProgress() {
+        watches.requestProgress();
     }
 
     private Watch awaitCreated(WatchState watcher) {

@@ -47,6 +47,21 @@ public interface WatchListener {
     /** Called when the watch ends because its {@link Store} was closed. It does not wait for other calls. */
     default void onClientClosed() {}
 
+    /**
+     * Replaces {@link #onResync} for a watch with {@link WatchOptions#onlyDeletes}, which must not report the existing
+     * keys as changes. Any key that is not in {@code snapshot} may have been deleted. By default this logs a warning.
+     */
+    default void onDeletesMissed(Result.GetResult snapshot) {
+        System.getLogger("io.actd.client")
+                .log(Level.WARNING, "a watch may have missed deletes up to revision " + snapshot.revision());
+    }
+
+    /**
+     * Called when the listener has received all changes up to {@code revision}. The server reports this for an idle
+     * watch every ten minutes by default, and after {@link Store#requestProgress}.
+     */
+    default void onProgress(long revision) {}
+
     /** Called when the connection is lost. The watch resumes by itself and misses no change. */
     default void onDisconnected(String reason) {}
 

@@ -5,6 +5,7 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.CallOptions;
@@ -33,6 +34,7 @@ final class WatchMultiplexer {
     private static final long INITIAL_BACKOFF_MILLIS = 20;
     private static final int MAX_BACKOFF_SHIFT = 6;
     private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
+    private static final long ALL_WATCHES = -1;
 
     private final ActiveCalls calls;
     private final RpcClient rpc;
@@ -62,14 +64,14 @@ final class WatchMultiplexer {
         this.executor = executor;
     }
 
-    synchronized WatchState open(Keys keys, long from, boolean withPrevious, WatchListener listener) {
-        var watcher = new WatchState(this, keys, from, withPrevious, listener, executor);
+    synchronized WatchState open(Keys keys, WatchOptions options, WatchListener listener) {
+        var watcher = new WatchState(this, keys, options, listener, executor);
         if (closed) {
             watcher.created.completeExceptionally(ActiveCalls.closedException());
             return watcher;
         }
         all.add(watcher);
-        if (from == 0) createAtCurrentRevision(watcher);
+        if (options.startRevision() == 0) createAtCurrentRevision(watcher);
         else create(watcher);
         return watcher;
     }
@@ -109,11 +111,39 @@ final class WatchMultiplexer {
                 .setKey(ProtoConverter.bytes(watcher.keys.from()))
                 .setRangeEnd(ProtoConverter.bytes(watcher.keys.end()))
                 .setStartRevision(watcher.nextRevision)
-                .setPrevKv(watcher.withPrevious)
+                .setPrevKv(watcher.options.previous())
                 .setWatchId(watcher.id)
                 .setProgressNotify(true)
                 .setFragment(true);
+        switch (watcher.options.filter()) {
+            case ALL -> {}
+            case PUTS -> create.addFilters(WatchCreateRequest.FilterType.NODELETE);
+            case DELETES -> create.addFilters(WatchCreateRequest.FilterType.NOPUT);
+        }
+        watcher.earlierProgressRequests = stream.progressRequests;
         stream.send(WatchRequest.newBuilder().setCreateRequest(create).build());
+    }
+
+    synchronized void requestProgress() {
+        if (stream == null) return;
+        stream.progressRequests++;
+        stream.send(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+    }
+
+    /**
+     * Handles the response to a progress request (spec W-23). It says nothing about a watch that the server created after
+     * the request, but it can arrive on either side of that watch's create response. It is certain to cover a watch if
+     * all earlier requests have had their responses, or if its revision is newer than the watch.
+     */
+    private void onStreamProgress(Stream from, long revision) {
+        from.progressResponses++;
+        for (var watcher : onStream.values()) {
+            if (watcher.createdAtRevision < 0) continue;
+            if (from.progressResponses > watcher.earlierProgressRequests || revision > watcher.createdAtRevision)
+                watcher.onProgress(revision);
+        }
     }
 
     private void openStream() {
@@ -160,6 +190,10 @@ final class WatchMultiplexer {
 
     private synchronized void onResponse(Stream from, WatchResponse message) {
         if (from != stream) return;
+        if (message.getWatchId() == ALL_WATCHES && !message.getCreated() && !message.getCanceled()) {
+            onStreamProgress(from, message.getHeader().getRevision());
+            return;
+        }
         Long id = message.getCreated() ? pendingCreates.remove() : Long.valueOf(message.getWatchId());
         var watcher = onStream.get(id);
         if (watcher == null) return;
@@ -170,9 +204,10 @@ final class WatchMultiplexer {
             onCanceled(watcher, message);
         } else if (message.getCreated()) {
             failures = 0;
+            watcher.createdAtRevision = revision;
             onCreated(watcher, message.getHeader());
         } else if (message.getEventsCount() == 0) {
-            watcher.nextRevision = Math.max(watcher.nextRevision, revision + 1); // a progress notification
+            watcher.onProgress(revision);
         } else {
             watcher.onChanges(
                     message.getEventsList().stream().map(ProtoConverter::change).toList(), !message.getFragment());
@@ -314,7 +349,10 @@ final class WatchMultiplexer {
         else calls.endpoints().failOver(closedStream.endpoint);
         if (status.getCode() == Status.Code.PERMISSION_DENIED)
             failAll((AccessDeniedException) ErrorClassifier.toException(status));
-        openLater(closedStream.endpoint.url + ": " + ErrorClassifier.text(status));
+        var endpoint = closedStream.endpoint;
+        boolean connected = closedStream.responded || status.getCause() == null;
+        openLater(
+                endpoint.url + ": " + (connected ? ErrorClassifier.text(status) : endpoint.connectionFailure(status)));
     }
 
     synchronized void close() {
@@ -333,6 +371,8 @@ final class WatchMultiplexer {
         final Endpoint endpoint;
         final String token;
         final ClientCall<WatchRequest, WatchResponse> call;
+        long progressRequests;
+        long progressResponses;
         private boolean responded;
         private boolean finished;
 

@@ -28,7 +28,7 @@ final class WatchState implements Watch {
     private static final long CHANGE_OVERHEAD_BYTES = 200;
 
     final Keys keys;
-    final boolean withPrevious;
+    final WatchOptions options;
     final CompletableFuture<Watch> created = new CompletableFuture<>();
     final WatchListener listener;
     private final WatchMultiplexer watches;
@@ -40,6 +40,10 @@ final class WatchState implements Watch {
     long nextRevision;
     /** The newest revision that the store is known to have reached. */
     long highestSeenRevision;
+    /** The store's revision when the server created the watch on the stream; -1 until then. */
+    long createdAtRevision = -1;
+    /** The number of progress requests that were sent on the stream before this watch was. */
+    long earlierProgressRequests;
     /** The id of the cluster that serves the watch; 0 if not known. */
     long clusterId;
     /**
@@ -48,22 +52,17 @@ final class WatchState implements Watch {
      */
     boolean paused;
 
+    private volatile String lastFailure = "no response";
     private boolean queueFull;
     boolean disconnected;
     boolean closed;
     private List<Change> incompleteChanges = new ArrayList<>();
 
-    WatchState(
-            WatchMultiplexer watches,
-            Keys keys,
-            long from,
-            boolean withPrevious,
-            WatchListener listener,
-            Executor executor) {
+    WatchState(WatchMultiplexer watches, Keys keys, WatchOptions options, WatchListener listener, Executor executor) {
         this.watches = watches;
         this.keys = requireNonNull(keys, "keys");
-        this.nextRevision = from;
-        this.withPrevious = withPrevious;
+        this.nextRevision = options.startRevision();
+        this.options = options;
         this.listener = requireNonNull(listener, "listener");
         this.callbacks = new SerialExecutor(executor, () -> watches.onListenerCaughtUp(this));
     }
@@ -77,7 +76,8 @@ final class WatchState implements Watch {
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
-                                ? new StoreUnavailableException("no endpoint created the watch in time", "UNAVAILABLE")
+                                ? new StoreUnavailableException(
+                                        "no endpoint created the watch in time: " + lastFailure, "UNAVAILABLE")
                                 : failure));
         inTime.whenCompleteAsync(
                 (watch, failure) -> {
@@ -130,10 +130,12 @@ final class WatchState implements Watch {
     /** Drops the changes of an incomplete revision: the next stream sends the whole revision. */
     void onRemovedFromStream() {
         id = 0;
+        createdAtRevision = -1;
         incompleteChanges.clear();
     }
 
     void disconnected(String reason) {
+        lastFailure = reason;
         if (disconnected || !created.isDone()) return;
         disconnected = true;
         enqueue(0, () -> listener.onDisconnected(reason));
@@ -148,7 +150,15 @@ final class WatchState implements Watch {
     void onResync(Result.GetResult snapshot) {
         nextRevision = snapshot.revision() + 1;
         highestSeenRevision = snapshot.revision();
-        enqueue(0, () -> listener.onResync(snapshot));
+        if (options.filter() == WatchOptions.Filter.DELETES) enqueue(0, () -> listener.onDeletesMissed(snapshot));
+        else enqueue(0, () -> listener.onResync(snapshot));
+    }
+
+    void onProgress(long revision) {
+        if (revision + 1 < nextRevision) return; // from a lagging member
+        nextRevision = revision + 1;
+        highestSeenRevision = Math.max(highestSeenRevision, revision);
+        enqueue(0, () -> listener.onProgress(revision));
     }
 
     /** Reports the failure: to the caller of {@link Store#watch} if the watch never began, else to the listener. */

@@ -5,15 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.client.Call.Idempotency;
-import io.actd.protocol.api.AuthEnableRequest;
-import io.actd.protocol.api.AuthGrpc;
-import io.actd.protocol.api.AuthRoleAddRequest;
-import io.actd.protocol.api.AuthUserAddRequest;
-import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
-import io.grpc.MethodDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,31 +25,61 @@ class SecurityTest {
     @TempDir
     Path dir;
 
-    private static <Q> void ask(Store store, MethodDescriptor<Q, ?> method, Q request) {
-        store.calls()
-                .call(method, request, done -> done, Idempotency.AT_MOST_ONCE)
-                .join();
+    private static void user(Store store, String name, String role) {
+        store.auth().addUser(name, "secret");
+        store.auth().addRole(role);
+        store.auth().grantRole(name, role);
     }
 
-    private static void user(Store store, String name, String role) {
-        ask(
-                store,
-                AuthGrpc.getUserAddMethod(),
-                AuthUserAddRequest.newBuilder()
-                        .setName(name)
-                        .setPassword("secret")
-                        .build());
-        ask(
-                store,
-                AuthGrpc.getRoleAddMethod(),
-                AuthRoleAddRequest.newBuilder().setName(role).build());
-        ask(
-                store,
-                AuthGrpc.getUserGrantRoleMethod(),
-                AuthUserGrantRoleRequest.newBuilder()
-                        .setUser(name)
-                        .setRole(role)
-                        .build());
+    private static void assertHeaderOfInterceptorIsSent(Settings withoutLogin, String token) {
+        try (var store = Store.connect(withoutLogin.withInterceptor((method, headers) -> {
+            headers.accept("token", token);
+            return (status, elapsed) -> {};
+        }))) {
+            assertTrue(store.get("a").isPresent());
+        }
+    }
+
+    private static void assertFails(String text, Settings settings) {
+        // An attempt on a busy host can take longer than a short timeout.
+        String message = "no connection";
+        for (long millis = 250; message.endsWith("no connection") && millis < 30_000; millis *= 2) {
+            try (var store = Store.connect(settings.withTimeout(Duration.ofMillis(millis)))) {
+                message = assertThrows(StoreUnavailableException.class, () -> store.get("a"))
+                        .getMessage();
+            }
+        }
+        assertTrue(message.contains(text) && !message.contains("Pipeline"), message);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ServerUnderTest.class)
+    void tlsMistake_isExplained(ServerUnderTest target) throws Exception {
+        var ca = new TestCa(dir, "ca.crt");
+        ca.issue("server", "server", "127.0.0.1");
+        ca.issue("client", "client");
+        var tls = Tls.trusting(dir.resolve("ca.crt"));
+        var identity = tls.withIdentity(dir.resolve("client.crt"), dir.resolve("client.key"));
+        int port = Ports.free();
+        String url = "https://127.0.0.1:" + port;
+        String plain = "127.0.0.1:" + Ports.free();
+        var flags = Map.of(
+                "listen-client-urls", url + ",http://" + plain,
+                "cert-file", dir.resolve("server.crt").toString(),
+                "key-file", dir.resolve("server.key").toString(),
+                "trusted-ca-file", dir.resolve("ca.crt").toString(),
+                "client-cert-auth", "true");
+        try (var server = target.start(dir, url, flags)) {
+            assertFails("not trusted: specify the CA with Tls.trusting", Settings.of(url));
+            assertFails("use Tls.withIdentity", Settings.of(url).withTls(tls));
+            assertFails(
+                    "localhost found", Settings.of("https://localhost:" + port).withTls(identity));
+            assertFails("if it requires TLS, use https://", Settings.of("http://127.0.0.1:" + port));
+            assertFails("the server does not use TLS", Settings.of(plain).withTls(tls));
+        }
+        var mixedUp = Settings.of(url).withTls(tls.withIdentity(dir.resolve("client.crt"), dir.resolve("server.key")));
+        var rejected = assertThrows(IllegalArgumentException.class, () -> Store.connect(mixedUp));
+        assertTrue(rejected.getMessage().contains("server.key does not belong to"), rejected::getMessage);
     }
 
     @ParameterizedTest
@@ -71,7 +94,7 @@ class SecurityTest {
                 store.put("a", "1"); // a client with a login also works while authentication is off
                 user(store, "root", "root");
                 user(store, "guest", "nobody");
-                ask(store, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+                store.auth().enable();
                 store.put("a", "2");
                 store.watch(prefix("a"), listener);
                 try (var guest = Store.connect(settings.withLogin("guest", "secret"));
@@ -81,6 +104,8 @@ class SecurityTest {
                     assertThrows(AccessDeniedException.class, () -> guest.watch("a", listener));
                     assertThrows(AccessDeniedException.class, () -> wrongPassword.get("a"));
                     assertThrows(AccessDeniedException.class, () -> nobody.get("a"));
+                    assertHeaderOfInterceptorIsSent(
+                            settings, store.calls().authToken().current().join());
                     assertThrows(AccessDeniedException.class, () -> nobody.watch(prefix("a"), 1, listener));
                 }
             }

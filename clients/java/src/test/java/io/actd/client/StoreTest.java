@@ -10,7 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads, writes and transactions. */
@@ -115,5 +122,146 @@ class StoreTest extends ServerTest {
         rejected.handle((done, failure) -> failure)
                 .thenAccept(failure -> assertEquals(StoreException.class, failure.getClass()))
                 .get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void negatedCondition_hasOppositeResult() {
+        long revision = store.put("not/1", "x");
+        var conditions = new ArrayList<Condition>();
+        for (var keys : List.of(key("not/1"), key("not/none"), prefix("not/"), prefix("not/none/")))
+            conditions.addAll(List.of(keys.exists(), keys.isAbsent()));
+        for (long bound = revision - 1; bound <= revision + 1; bound++)
+            conditions.add(key("not/1").isOlderThan(bound));
+        for (var condition : conditions) {
+            boolean holds = store.when(condition).commit().succeeded();
+            assertEquals(!holds, store.when(condition.not()).commit().succeeded(), condition::toString);
+            assertEquals(holds, store.when(condition.not().not()).commit().succeeded(), condition::toString);
+        }
+        assertThrows(IllegalStateException.class, prefix("not/").isOlderThan(revision)::not);
+    }
+
+    @Test
+    void everyOrder_sortsByItsField() {
+        for (var write : List.of("b0", "c0", "a0", "a0", "a2", "c1", "b0", "b0", "b3", "c1"))
+            store.put("sort/" + write.charAt(0), write.substring(1));
+        var expected = Map.of(
+                Op.Order.KEY,
+                "abc",
+                Op.Order.KEY_DESCENDING,
+                "cba",
+                Op.Order.OLDEST_FIRST,
+                "bca",
+                Op.Order.NEWEST_FIRST,
+                "acb",
+                Op.Order.VALUE,
+                "cab",
+                Op.Order.VALUE_DESCENDING,
+                "bac");
+        expected.forEach((order, keys) -> assertEquals(keys, sorted(order), order::name));
+        store.put("sort/a", "");
+        store.put("sort/a", "");
+        store.put("sort/b", "");
+        store.put("sort/b", "");
+        store.put("sort/c", "");
+        store.put("sort/b", "");
+        store.put("sort/a", "");
+        assertEquals("cba", sorted(Op.Order.MOD_REVISION));
+        assertEquals("abc", sorted(Op.Order.MOD_REVISION_DESCENDING));
+        assertEquals("cab", sorted(Op.Order.VERSION));
+        assertEquals("bac", sorted(Op.Order.VERSION_DESCENDING));
+    }
+
+    private String sorted(Op.Order order) {
+        return store.get(get(prefix("sort/")).order(order)).keyValues().stream()
+                .map(keyValue -> keyValue.key().substring("sort/".length()).toString())
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void grantedLease_holdsKeysUntilRevoked() {
+        long lease = store.grantLease(Duration.ofMillis(599_001));
+        store.put(put("leased", "x").withLease(lease));
+        var info = store.async().lease(lease).toCompletableFuture().join().orElseThrow();
+        assertEquals(Duration.ofMinutes(10), info.grantedTtl());
+        assertEquals(List.of(Bytes.of("leased")), info.keys());
+        assertEquals(Duration.ofMinutes(10), store.renewLease(lease));
+        assertTrue(store.leases().contains(lease));
+        store.revokeLease(lease);
+        store.revokeLease(lease);
+        assertTrue(store.get("leased").isEmpty());
+        assertTrue(store.lease(lease).isEmpty());
+        assertThrows(LeaseNotFoundException.class, () -> store.renewLease(lease));
+        assertThrows(IllegalArgumentException.class, () -> store.grantLease(Duration.ZERO));
+    }
+
+    @Test
+    @Tag("soak")
+    void grantedLease_expiresWhileClientRuns() throws Exception {
+        var listener = new WatchTest.RecordingListener();
+        try (var watch = store.watch("expiring", listener)) {
+            store.put(put("expiring", "x").withLease(store.grantLease(Duration.ofSeconds(5))));
+            assertEquals("expiring=x", listener.next());
+            assertEquals("expiring=gone", listener.next());
+        }
+    }
+
+    @Test
+    void namespace_confinesEveryOperation() throws Exception {
+        long lease = store.grantLease(Duration.ofMinutes(10));
+        store.when()
+                .then(put("ns.", "before"), put("ns0", "after").withLease(lease))
+                .commit();
+        var changes = new LinkedBlockingQueue<Change>();
+        try (var inner = Store.connect(store.settings().withNamespace("ns/"));
+                var watch = inner.watchWithPrevious(Keys.all(), 0, changes::add)) {
+            var a = Bytes.of("a");
+            inner.put("a", "1");
+            assertEquals("1", store.get("ns/a").orElseThrow().asString());
+            assertEquals(
+                    a,
+                    inner.put(put("a", "2").withLease(lease).withPrevious())
+                            .previous()
+                            .key());
+            assertEquals(List.of(a), inner.lease(lease).orElseThrow().keys());
+            assertEquals(a, changes.poll(30, TimeUnit.SECONDS).key());
+            assertEquals(a, changes.poll(30, TimeUnit.SECONDS).previous().key());
+
+            var nested = new Op.Txn(List.of(key("a").isAbsent()), List.of(), List.of(put("b", "3"), get("a")));
+            var txn = inner.when(key("a").hasValue("2")).then(nested).commit();
+            assertEquals(
+                    a,
+                    ((Result.TxnResult) txn.results().getFirst())
+                            .getResult(1)
+                            .first()
+                            .orElseThrow()
+                            .key());
+            assertEquals(2, inner.getAll(Keys.all()).count());
+            assertThrows(StoreException.class, () -> inner.put("", "x"));
+            var deleted = inner.delete(delete(Keys.all()).withPrevious()).previous();
+            assertEquals(
+                    List.of(a, Bytes.of("b")),
+                    deleted.stream().map(KeyValue::key).toList());
+        }
+        assertEquals(2, store.get(get(prefix("ns"))).count());
+    }
+
+    @Test
+    void interceptor_seesEachRequestOnCallingThread() throws Exception {
+        var seen = new LinkedBlockingQueue<String>();
+        var caller = Thread.currentThread();
+        var settings = store.settings()
+                .withInterceptor((method, headers) -> {
+                    throw new IllegalStateException("a failing interceptor must not affect the request");
+                })
+                .withInterceptor((method, headers) -> {
+                    assertEquals(caller, Thread.currentThread());
+                    return (status, elapsed) -> seen.add(method + " " + status);
+                });
+        try (var observed = Store.connect(settings)) {
+            observed.async().get("observed");
+            assertEquals("etcdserverpb.KV/Range OK", seen.poll(30, TimeUnit.SECONDS));
+            assertThrows(StoreException.class, () -> observed.put("", "x"));
+            assertEquals("etcdserverpb.KV/Put INVALID_ARGUMENT", seen.poll(30, TimeUnit.SECONDS));
+        }
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,16 @@ class WatchTest extends ServerTest {
         @Override
         public void onResync(Result.GetResult snapshot) {
             lines.add("resync of " + snapshot.keyValues().size());
+        }
+
+        @Override
+        public void onDeletesMissed(Result.GetResult snapshot) {
+            lines.add("missed deletes, " + snapshot.count() + " left");
+        }
+
+        @Override
+        public void onProgress(long revision) {
+            lines.add("progress " + revision);
         }
 
         @Override
@@ -221,6 +232,50 @@ class WatchTest extends ServerTest {
         var settings = Settings.of("127.0.0.1:" + Ports.free()).withTimeout(Duration.ofMillis(300));
         try (var client = Store.connect(settings)) {
             assertThrows(StoreUnavailableException.class, () -> client.watch("e", new RecordingListener()));
+        }
+    }
+
+    @Test
+    void filteredWatch_receivesOneKindAlsoAfterReconnect() throws Exception {
+        var puts = new RecordingListener();
+        var deletes = new RecordingListener();
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(proxy.url())) {
+            client.watch(prefix("filter/"), WatchOptions.fromNow().onlyPuts(), puts);
+            client.watch(prefix("filter/"), WatchOptions.fromNow().onlyDeletes(), deletes);
+            proxy.disconnect();
+            for (var listener : List.of(puts, deletes))
+                assertEquals(List.of("interrupted", "resumed"), List.of(listener.next(), listener.next()));
+            store.put("filter/1", "1");
+            store.delete("filter/1");
+            store.put("filter/2", "2");
+            assertEquals(List.of("filter/1=1", "filter/2=2"), List.of(puts.next(), puts.next()));
+            assertEquals("filter/1=gone", deletes.next());
+        }
+    }
+
+    @Test
+    void deletesOnlyWatchIsCompacted_existingKeysAreNotReportedAsChanges() throws Exception {
+        long old = store.put("missed/1", "1");
+        store.compact(store.put("missed/2", "2"));
+        var listener = new RecordingListener();
+        try (var watch = store.watch(prefix("missed/"), WatchOptions.from(old).onlyDeletes(), listener)) {
+            assertEquals("missed deletes, 2 left", listener.next());
+        }
+    }
+
+    @Test
+    void progressRequested_followsAllEarlierChanges() throws Exception {
+        long first = store.put("progress/1", "1");
+        long last = store.put("elsewhere", "");
+        var listener = new RecordingListener();
+        try (var client = Store.connect(store.settings());
+                var watch = client.watch(prefix("progress/"), first, listener)) {
+            for (int i = 0; i < 600 && listener.lines.size() < 2; i++) {
+                client.requestProgress();
+                LockSupport.parkNanos(50_000_000);
+            }
+            assertEquals(List.of("progress/1=1", "progress " + last), List.of(listener.next(), listener.next()));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.actd.client.recipes;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** A fair distributed lock or permit: waiters acquire it in arrival order. */
 public interface InterProcessLock {
@@ -21,4 +22,15 @@ public interface InterProcessLock {
      * @throws SessionLostException if the session is lost while waiting
      */
     Optional<LockHandle> acquire(Duration timeout) throws InterruptedException;
+
+    /**
+     * Acquires it without blocking the caller. Cancelling the future, or a timeout set with {@code orTimeout}, leaves the
+     * queue, and releases the lock if it was acquired at that moment. Cancelling a dependent stage does not.
+     *
+     * <p>The future fails with {@link SessionLostException} if the session is lost while waiting. Dependent stages run on
+     * virtual threads. Calls that overlap may join the queue in any order.
+     */
+    default CompletableFuture<LockHandle> acquireAsync() {
+        return Background.start(this::acquire, LockHandle::close);
+    }
 }

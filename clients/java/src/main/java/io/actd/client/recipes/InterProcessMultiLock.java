@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Acquires several locks, all or none. All processes must list them in the same order, or they can deadlock. */
 public final class InterProcessMultiLock {
@@ -33,5 +34,12 @@ public final class InterProcessMultiLock {
         } finally {
             if (!all) held.reversed().forEach(LockHandle::close);
         }
+    }
+
+    /** Acquires all locks without blocking the caller. The future is like that of {@link InterProcessLock#acquireAsync}. */
+    public CompletableFuture<List<LockHandle>> acquireAsync() {
+        return Background.start(
+                () -> acquire(WaitQueue.FOREVER).orElseThrow(SessionLostException::new),
+                held -> held.reversed().forEach(LockHandle::close));
     }
 }

@@ -2,8 +2,6 @@ package io.actd.client.recipes;
 
 import static java.util.Objects.requireNonNull;
 
-import io.actd.client.Keys;
-import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import java.time.Duration;
@@ -18,8 +16,8 @@ public final class InterProcessMutex implements InterProcessLock {
     private final String prefix;
 
     /**
-     * Refers to the lock at {@code path}. Every key under {@code path/} counts as a waiter, so no other keys may be
-     * stored there.
+     * Refers to the lock at {@code path}. Every key under {@code path/} that has a lease counts as a waiter, except
+     * the addresses of a {@link ServiceRegistry}.
      *
      * @param session the lock is released when its lease expires or is revoked
      */
@@ -34,18 +32,6 @@ public final class InterProcessMutex implements InterProcessLock {
     }
 
     Optional<LockHandle> acquire(String value, Duration timeout) throws InterruptedException {
-        long deadline = WaitQueue.deadline(timeout);
-        var waiter = waitQueue.join(prefix, value);
-        // Watches only the direct predecessor, so a release wakes a single waiter.
-        var before = Op.get(Keys.prefix(prefix))
-                .order(Op.Order.NEWEST_FIRST)
-                .limit(1)
-                .keysOnly();
-        boolean held = waitQueue.await(
-                waiter,
-                before,
-                ahead -> ahead.first().map(one -> Keys.key(one.key())).orElse(null),
-                deadline);
-        return held ? Optional.of(waiter) : Optional.empty();
+        return waitQueue.acquire(prefix, value, prefix, timeout);
     }
 }

@@ -2,8 +2,6 @@ package io.actd.client.recipes;
 
 import static java.util.Objects.requireNonNull;
 
-import io.actd.client.Keys;
-import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import java.time.Duration;
@@ -34,17 +32,6 @@ public final class InterProcessReadWriteLock {
     }
 
     private Optional<LockHandle> acquire(String own, String others, Duration timeout) throws InterruptedException {
-        long deadline = WaitQueue.deadline(timeout);
-        var waiter = waitQueue.join(path + own, "");
-        var before = Op.get(Keys.prefix(path + others))
-                .order(Op.Order.NEWEST_FIRST)
-                .limit(1)
-                .keysOnly();
-        boolean held = waitQueue.await(
-                waiter,
-                before,
-                ahead -> ahead.first().map(one -> Keys.key(one.key())).orElse(null),
-                deadline);
-        return held ? Optional.of(waiter) : Optional.empty();
+        return waitQueue.acquire(path + own, "", path + others, timeout);
     }
 }

@@ -28,8 +28,7 @@ public final class InterProcessSemaphore implements InterProcessLock {
         long deadline = WaitQueue.deadline(timeout);
         var waiter = waitQueue.join(prefix, "");
         var all = Keys.prefix(prefix);
-        boolean held = waitQueue.await(
-                waiter, Op.get(all).keysOnly(), ahead -> ahead.keyValues().size() < permits ? null : all, deadline);
+        boolean held = waitQueue.await(waiter, Op.get(all), ahead -> ahead.size() < permits ? null : all, deadline);
         return held ? Optional.of(waiter) : Optional.empty();
     }
 }

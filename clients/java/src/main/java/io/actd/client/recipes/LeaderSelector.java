@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -118,9 +119,8 @@ public final class LeaderSelector implements AutoCloseable {
 
     /** The ID of the current leader. For a Go application or {@code etcdctl}, this is its proposal. */
     public Optional<String> leader() {
-        var oldest =
-                Op.get(Keys.prefix(path + "/")).order(Op.Order.OLDEST_FIRST).limit(1);
-        return store.get(oldest).first().map(KeyValue::asString);
+        var oldestFirst = Op.get(Keys.prefix(path + "/")).order(Op.Order.OLDEST_FIRST);
+        return WaitQueue.firstWaiter(store, oldestFirst).map(KeyValue::asString);
     }
 
     /** Stops the task, then leaves the election. The task itself may call this to resign; it must then return. */
@@ -138,5 +138,10 @@ public final class LeaderSelector implements AutoCloseable {
             }
         }
         if (interrupted) Thread.currentThread().interrupt();
+    }
+
+    /** Like {@link #close}, without blocking the caller. */
+    public CompletionStage<Void> closeAsync() {
+        return Background.run(this::close);
     }
 }

@@ -23,14 +23,22 @@ import java.util.function.Supplier;
  * }</pre>
  */
 public final class LiveConfiguration implements AutoCloseable {
+    private static final String SEPARATORS = "/.:-_";
+
     private final TreeCache cache;
     private final String prefix;
     private final List<Setting<?>> settings = new CopyOnWriteArrayList<>();
 
-    /** Follows all keys under {@code prefix}; the rest of a key is the setting's name. */
+    /**
+     * Follows all keys under {@code prefix}; the rest of a key is the setting's name.
+     *
+     * @param prefix a slash is appended, unless it is empty or ends with one of the separators {@code / . : - _}
+     */
     public LiveConfiguration(Store store, String prefix) {
-        this.cache = new TreeCache(store, Keys.prefix(requireNonNull(prefix, "prefix")));
-        this.prefix = prefix;
+        boolean complete = requireNonNull(prefix, "prefix").isEmpty()
+                || SEPARATORS.indexOf(prefix.charAt(prefix.length() - 1)) >= 0;
+        this.prefix = complete ? prefix : prefix + "/";
+        this.cache = new TreeCache(store, Keys.prefix(this.prefix));
         cache.onChange(
                 change -> { // the first listener, so that all others see the new value
                     for (var setting : settings) if (change.key().toString().equals(setting.key)) setting.read(cache);

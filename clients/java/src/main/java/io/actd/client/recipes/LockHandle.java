@@ -7,6 +7,8 @@ import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -67,8 +69,21 @@ public final class LockHandle implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!isHeld()) return;
+        if (markReleased()) release();
+    }
+
+    /** Like {@link #close}, without blocking the caller. {@link #isHeld} is false as soon as this returns. */
+    public CompletionStage<Void> closeAsync() {
+        return markReleased() ? Background.run(this::release) : CompletableFuture.completedStage(null);
+    }
+
+    private boolean markReleased() {
+        boolean held = isHeld();
         released = true;
+        return held;
+    }
+
+    private void release() {
         try {
             delete(store, stillHeld());
         } catch (StoreException e) {

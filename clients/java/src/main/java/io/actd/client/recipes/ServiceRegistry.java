@@ -2,6 +2,7 @@ package io.actd.client.recipes;
 
 import static java.util.Objects.requireNonNull;
 
+import io.actd.client.Bytes;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
@@ -18,7 +20,6 @@ import java.util.regex.Pattern;
  * values have the format of etcd's Go package {@code naming}, so Go gRPC clients can resolve {@code etcd:///SERVICE}.
  */
 public final class ServiceRegistry implements AutoCloseable {
-    private static final Pattern ADDRESS = Pattern.compile("\"Addr\"\\s*:\\s*\"([^\"\\\\]+)\"");
     private static final Pattern PLAIN = Pattern.compile("[^\"\\\\/\\p{Cntrl}]+");
 
     private final Store store;
@@ -41,8 +42,13 @@ public final class ServiceRegistry implements AutoCloseable {
      * @param address e.g. {@code 10.0.0.7:8080}
      */
     public EphemeralKey register(String service, String address) {
+        return register(service, address, Map.of());
+    }
+
+    /** Registers an address with metadata, such as its zone or version, until the result is closed. */
+    public EphemeralKey register(String service, String address, Map<String, String> metadata) {
         if (!PLAIN.matcher(address).matches()) throw new IllegalArgumentException("not HOST:PORT: " + address);
-        var value = "{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":null}";
+        var value = new ServiceInstance(address, metadata).toJson();
         return new EphemeralKey(store, Op.put(service + "/" + address, value), ttl);
     }
 
@@ -51,8 +57,13 @@ public final class ServiceRegistry implements AutoCloseable {
      * watch keeps up to date.
      */
     public List<String> addresses(String service) {
+        return instances(service).stream().map(ServiceInstance::address).toList();
+    }
+
+    /** Like {@link #addresses}, with the metadata of each address. */
+    public List<ServiceInstance> instances(String service) {
         return cache(service).keyValues().stream()
-                .map(ServiceRegistry::address)
+                .map(ServiceRegistry::instance)
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -61,14 +72,21 @@ public final class ServiceRegistry implements AutoCloseable {
         return known.computeIfAbsent(service, name -> new TreeCache(store, Keys.prefix(name + "/")));
     }
 
-    private static Optional<String> address(KeyValue keyValue) {
-        var found = ADDRESS.matcher(keyValue.asString());
-        return found.find() ? Optional.of(found.group(1)) : Optional.empty();
+    private static Optional<ServiceInstance> instance(KeyValue keyValue) {
+        return WaitQueue.isJavaWaiter(keyValue) ? Optional.empty() : ServiceInstance.parse(keyValue);
     }
 
-    /** Calls {@code listener} whenever the addresses of a service change. */
+    /** Calls {@code listener} whenever the addresses of a service or their metadata change. */
     public void onChange(String service, Runnable listener) {
-        cache(service).onChange(change -> listener.run());
+        var cache = cache(service);
+        Set<Bytes> instanceKeys = ConcurrentHashMap.newKeySet(); // a delete does not say what the key was
+        cache.onChange(change -> {
+            boolean wasInstance = instanceKeys.remove(change.key());
+            boolean isInstance = instance(change.keyValue()).isPresent();
+            if (isInstance) instanceKeys.add(change.key());
+            if (wasInstance || isInstance) listener.run();
+        });
+        for (var keyValue : cache.keyValues()) if (instance(keyValue).isPresent()) instanceKeys.add(keyValue.key());
     }
 
     /** Stops following services. Registered addresses stay until their {@link EphemeralKey} is closed. */

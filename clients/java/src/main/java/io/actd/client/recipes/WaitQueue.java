@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.actd.client.Bytes;
 import io.actd.client.Change;
+import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.LeaseNotFoundException;
 import io.actd.client.Op;
@@ -16,6 +17,7 @@ import io.actd.client.WatchListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -77,11 +79,56 @@ final class WaitQueue {
         return lost ? new SessionLostException() : failure;
     }
 
+    /**
+     * Whether a key under the path of a lock or an election is in its queue. Keys without a lease and service addresses
+     * are not. Any other key is, because ignoring the waiter of an unknown client would break mutual exclusion.
+     */
+    static boolean isWaiter(KeyValue keyValue) {
+        if (keyValue.lease() == 0) return false;
+        return isNamedAfterLease(keyValue, "(-[0-9]+)?")
+                || ServiceInstance.parse(keyValue).isEmpty();
+    }
+
+    /** Whether {@link #join} wrote this key. */
+    static boolean isJavaWaiter(KeyValue keyValue) {
+        return isNamedAfterLease(keyValue, "-[0-9]+");
+    }
+
+    private static boolean isNamedAfterLease(KeyValue keyValue, String suffixPattern) {
+        var key = keyValue.key().toString();
+        return key.substring(key.lastIndexOf('/') + 1).matches(Long.toHexString(keyValue.lease()) + suffixPattern);
+    }
+
+    /** Reads the first waiter in the order of {@code get}; empty if there is none. */
+    static Optional<KeyValue> firstWaiter(Store store, Op.Get get) {
+        var first = store.get(get.limit(1)).first();
+        if (first.isEmpty() || isWaiter(first.get())) return first;
+        return store.get(get).keyValues().stream().filter(WaitQueue::isWaiter).findFirst();
+    }
+
+    /**
+     * Joins the queue and waits until no earlier waiter is left under {@code blockingPrefix}; empty on a timeout. Watches
+     * only the direct predecessor, so a release wakes a single waiter.
+     */
+    Optional<LockHandle> acquire(String prefix, String value, String blockingPrefix, Duration timeout)
+            throws InterruptedException {
+        long deadline = deadline(timeout);
+        var waiter = join(prefix, value);
+        var predecessor =
+                Op.get(Keys.prefix(blockingPrefix)).order(Op.Order.NEWEST_FIRST).limit(1);
+        boolean held = await(
+                waiter,
+                predecessor,
+                ahead -> ahead.isEmpty() ? null : Keys.key(ahead.getFirst().key()),
+                deadline);
+        return held ? Optional.of(waiter) : Optional.empty();
+    }
+
     /** Decides from the waiters ahead whether a waiter may proceed. */
     interface TurnPolicy {
         /** Returns null if the waiter may proceed, else the keys of which at least one must be deleted first. */
         @Nullable
-        Keys blockingKeys(Result.GetResult ahead);
+        Keys blockingKeys(List<KeyValue> ahead);
     }
 
     /**
@@ -99,7 +146,12 @@ final class WaitQueue {
                         .then(reader.createdBefore(waiter.token()))
                         .commit();
                 if (!seen.succeeded()) throw new SessionLostException();
-                var ahead = seen.getResult(0);
+                var found = seen.getResult(0).keyValues();
+                var ahead = found.stream().filter(WaitQueue::isWaiter).toList();
+                if (ahead.size() < found.size() && reader.limit() != 0) {
+                    reader = reader.limit(0); // other keys may hide the waiters
+                    continue;
+                }
                 var blocking = policy.blockingKeys(ahead);
                 if (blocking == null) {
                     if (!session.isAlive()) throw new SessionLostException();

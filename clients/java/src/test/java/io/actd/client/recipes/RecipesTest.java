@@ -20,8 +20,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -337,7 +340,7 @@ class RecipesTest extends ServerTest {
             try (var latch = new LeaderLatch(other, "lost-latch", "two", Duration.ofSeconds(5))) {
                 var waiting = new FutureTask<>(() -> assertThrows(SessionLostException.class, latch::await));
                 var thread = Thread.startVirtualThread(waiting);
-                while (thread.getState() != Thread.State.WAITING) LockSupport.parkNanos(1_000_000);
+                while (thread.getState() != Thread.State.TIMED_WAITING) LockSupport.parkNanos(1_000_000);
                 other.close();
                 waiting.get(10, TimeUnit.SECONDS);
             }
@@ -518,5 +521,143 @@ class RecipesTest extends ServerTest {
                 SessionLostException.class,
                 () -> line.await(
                         waiter, Op.get(Keys.prefix("deleted/")), deleteOwnKeyAndWait, WaitQueue.deadline(LONG)));
+    }
+
+    private void awaitKeyCount(String prefix, int count) {
+        while (store.get(Op.get(prefix(prefix))).count() != count) LockSupport.parkNanos(1_000_000);
+    }
+
+    @Test
+    void asyncAcquire_completesInTurnOrLeavesQueue() throws Exception {
+        var mutex = new InterProcessMutex(store, session, "async");
+        var holder = mutex.acquireAsync().get(30, TimeUnit.SECONDS);
+        var cancelled = mutex.acquireAsync();
+        awaitKeyCount("async/", 2);
+        var next = new InterProcessMultiLock(List.of(mutex)).acquireAsync();
+        awaitKeyCount("async/", 3);
+        cancelled.cancel(false);
+        awaitKeyCount("async/", 2);
+        assertFalse(next.isDone());
+        holder.closeAsync();
+        assertFalse(holder.isHeld());
+        assertTrue(next.get(30, TimeUnit.SECONDS).getFirst().isHeld());
+
+        var lost = mutex.acquireAsync();
+        session.close();
+        var failure = assertThrows(ExecutionException.class, () -> lost.get(30, TimeUnit.SECONDS));
+        assertEquals(SessionLostException.class, failure.getCause().getClass());
+    }
+
+    @Test
+    void asyncAcquireCancelledAsItSucceeds_releasesLock() throws Exception {
+        var mutex = new InterProcessMutex(store, session, "race");
+        var acquired = new CompletableFuture<Void>();
+        var cancelled = new CompletableFuture<Void>();
+        InterProcessLock slow = timeout -> {
+            var handle = mutex.acquire(timeout);
+            acquired.complete(null);
+            cancelled.join();
+            return handle;
+        };
+        var future = slow.acquireAsync();
+        acquired.get(30, TimeUnit.SECONDS);
+        future.cancel(false);
+        cancelled.complete(null);
+        assertTrue(mutex.acquire(LONG).isPresent());
+    }
+
+    @Test
+    void leadershipMoves_listenersAndWaitersFollow() throws Exception {
+        var leaders = new LinkedBlockingQueue<String>();
+        var events = new LinkedBlockingQueue<String>();
+        var listener = new LeaderLatch.Listener() {
+            @Override
+            public void onElected(LockHandle leadership) {
+                events.add("elected");
+            }
+
+            @Override
+            public void onRevoked() {
+                events.add("revoked");
+            }
+        };
+        try (var observer = new LeaderObserver(store, "follow", leader -> leaders.add(leader.orElse("none")));
+                var one = new LeaderLatch(store, "follow", "one", LONG)) {
+            assertTrue(one.await(LONG));
+            one.addListener(listener);
+            assertEquals("elected", events.poll(30, TimeUnit.SECONDS));
+            for (var id : List.of("none", "one")) assertEquals(id, leaders.poll(30, TimeUnit.SECONDS));
+            try (var two = new LeaderLatch(store, "follow", "two", LONG)) {
+                two.addListener(listener);
+                var elected = two.awaitAsync();
+                awaitKeyCount("follow/", 2);
+                assertFalse(two.await(Duration.ofMillis(20)));
+                assertFalse(elected.isDone());
+                one.closeAsync();
+                elected.get(30, TimeUnit.SECONDS);
+                assertEquals(
+                        Set.of("revoked", "elected"),
+                        Set.of(events.poll(30, TimeUnit.SECONDS), events.poll(30, TimeUnit.SECONDS)));
+                assertEquals("two", leaders.poll(30, TimeUnit.SECONDS));
+            }
+        }
+    }
+
+    @Test
+    void serviceSettingsAndElectionShareName_doNotInterfere() throws Exception {
+        store.put("same/limit", "50");
+        var id = "{\"Addr\":\"candidate:80\"}";
+        try (var registry = new ServiceRegistry(store, LONG);
+                var first = registry.register("same", "10.0.0.1:80");
+                var latch = new LeaderLatch(store, "same", id, LONG)) {
+            assertTrue(latch.await(LONG));
+            assertEquals(id, latch.leader().orElseThrow());
+            assertEquals(List.of("10.0.0.1:80"), registry.addresses("same"));
+            var locks = List.of(
+                    new InterProcessMutex(store, session, "same"),
+                    new InterProcessSemaphore(store, session, "same", 1));
+            try (var between = registry.register("same", "10.0.0.2:80")) {
+                for (var lock : locks) assertTrue(lock.acquire(NO_WAIT).isEmpty());
+                latch.close();
+                for (var lock : locks) lock.acquire(NO_WAIT).orElseThrow().close();
+            }
+        }
+    }
+
+    @Test
+    void leasedKeyOfUnknownClient_blocksLock() throws Exception {
+        store.put(put("foreign/some-uuid", "").withSession(session));
+        assertTrue(new InterProcessMutex(store, session, "foreign")
+                .acquire(NO_WAIT)
+                .isEmpty());
+    }
+
+    @Test
+    void serviceMetadata_isReadInOwnAndForeignForms() {
+        store.put("meta/a", "{\"Addr\":\"a:1\",\"Metadata\":{\"Addr\":\"x\",\"weight\":3}}");
+        store.put("meta/b", "{\"Addr\":\"b:1\",\"Metadata\":\"blue\"}");
+        store.put("meta/broken", "{\"Addr\":");
+        var metadata = Map.of("zone", "z\u00fcrich \"1\"");
+        try (var registry = new ServiceRegistry(store, LONG);
+                var own = registry.register("meta", "c:1", metadata)) {
+            assertEquals(
+                    List.of(
+                            new ServiceInstance("a:1", Map.of("Addr", "x", "weight", "3")),
+                            new ServiceInstance("b:1", Map.of("", "blue")),
+                            new ServiceInstance("c:1", metadata)),
+                    registry.instances("meta"));
+        }
+    }
+
+    @Test
+    void configurationPrefixWithoutSeparator_getsSlash() {
+        store.when()
+                .then(put("shop/limit", "1"), put("shop.limit", "2"), put("shoplimit", "3"))
+                .commit();
+        Map.of("shop", "1", "shop/", "1", "shop.", "2").forEach((prefix, value) -> {
+            try (var config = new LiveConfiguration(store, prefix)) {
+                assertEquals(value, config.get("limit").orElseThrow());
+            }
+        });
     }
 }
