@@ -6,6 +6,7 @@ import io.actd.client.Keys;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
 import io.actd.client.StoreUnavailableException;
+import io.actd.client.WatchOptions;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Source;
@@ -28,7 +29,12 @@ public final class WatchSource {
      * @param from the first revision whose changes are emitted; 0 for "from now on"
      */
     public static Source<Change, CompletionStage<Done>> changes(Store store, Keys keys, long from) {
-        return Source.fromGraph(new WatchStage(false, listener -> store.async().watch(keys, from, listener)))
+        return changes(store, keys, WatchOptions.from(from));
+    }
+
+    /** Like {@link #changes(Store, Keys, long)}, with a filter or previous values. */
+    public static Source<Change, CompletionStage<Done>> changes(Store store, Keys keys, WatchOptions options) {
+        return Source.fromGraph(new WatchStage(false, listener -> store.async().watch(keys, options, listener)))
                 .collectType(WatchEvent.Changed.class)
                 .mapConcat(WatchEvent.Changed::changes);
     }

@@ -13,6 +13,7 @@ import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
 import io.actd.client.StoreUnavailableException;
+import io.actd.client.WatchOptions;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.testkit.Ports;
@@ -134,6 +135,16 @@ class WatchSourceIT {
                         .map(Change::keyValue)
                         .map(KeyValue::asString)
                         .toList();
+    }
+
+    @Test
+    void onlyDeletesWithPrevious_emitsTheDeletedValue(Store store) {
+        var changes = run(WatchSource.changes(
+                store, prefix("h/"), WatchOptions.fromNow().onlyDeletes().withPrevious()));
+        store.put("h/1", "old");
+        store.delete("h/1");
+        assertEquals("old", next(changes).previous().asString());
+        changes.cancel();
     }
 
     @Test
