@@ -30,6 +30,10 @@ final class Endpoint {
 
     private static final TlsErrors TLS_ERRORS = new TlsErrors("Tls.trusting", "Tls.withIdentity");
 
+    /** The server's alert, which would name the reason, can be lost when it closes the connection. */
+    private static final String CLOSED_IN_HANDSHAKE = "the server closed the connection during the TLS handshake: "
+            + "if it requires a client certificate, use Tls.withIdentity; if it does not use TLS, use http://";
+
     static {
         CHANNEL_LOGGER.setLevel(Level.SEVERE);
         NameResolverRegistry.getDefaultRegistry().register(new UnderscoreNameResolverProvider());
@@ -66,15 +70,19 @@ final class Endpoint {
     /** Says why a call failed before it was sent, that is, why there is no connection. */
     String connectionFailure(Status status) {
         var cause = status.getCause();
-        if (cause == null || cause instanceof ClosedChannelException) {
-            if (status.getCode() != Status.Code.UNAVAILABLE) return ErrorClassifier.text(status);
-            return secure
-                    ? "the server closed the connection during the TLS handshake: if it does not use TLS, use http://"
-                    : TLS_ERRORS.closedImmediately();
-        }
+        if (cause == null && status.getCode() != Status.Code.UNAVAILABLE) return ErrorClassifier.text(status);
+        if (cause == null || isClosedByPeer(cause))
+            return secure ? CLOSED_IN_HANDSHAKE : TLS_ERRORS.closedImmediately();
         return TLS_ERRORS
                 .explain(cause)
                 .orElseGet(() -> Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+    }
+
+    private static boolean isClosedByPeer(Throwable cause) {
+        var text = String.valueOf(cause.getMessage());
+        return cause instanceof ClosedChannelException
+                || text.contains("Connection reset")
+                || text.contains("Broken pipe");
     }
 
     /** Reconnects at once. After failures gRPC backs off for up to two minutes, which is too long for a new call. */
