@@ -3,6 +3,8 @@ package io.actd.actors.bootstrap;
 import io.actd.actors.bootstrap.JoinMessage.DescribeRequest;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.peer.TcpNetwork;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -39,7 +41,7 @@ public final class ClusterInfoClient {
      */
     public CompletionStage<DescribeResponse> ask(
             String url, long subjectId, long replacement, Duration timeout, Runnable onConnected) {
-        var request = io.actd.protocol.join.ClusterQuestion.newBuilder()
+        var request = ClusterInfoRequest.newBuilder()
                 .setAbout(subjectId)
                 .setReplacement(replacement)
                 .build();
@@ -47,8 +49,8 @@ public final class ClusterInfoClient {
     }
 
     /** Returns the server side for {@link TcpNetwork#listen}, which forwards requests to this member's directory. */
-    public static Function<io.actd.protocol.join.ClusterQuestion, CompletionStage<io.actd.protocol.join.ClusterAnswer>>
-            responder(ActorRef<DescribeRequest> directory, ActorSystem<?> system) {
+    public static Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> responder(
+            ActorRef<DescribeRequest> directory, ActorSystem<?> system) {
         return request -> AskPattern.<DescribeRequest, DescribeResponse>ask(
                         directory,
                         replyTo -> new DescribeRequest(request.getAbout(), request.getReplacement(), replyTo),

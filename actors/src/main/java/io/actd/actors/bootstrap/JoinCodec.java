@@ -5,37 +5,39 @@ import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.persistence.identity.Incarnation;
-import io.actd.protocol.join.ClusterAnswer;
+import io.actd.protocol.join.BootstrappingMember;
+import io.actd.protocol.join.ClusterIncarnation;
+import io.actd.protocol.join.ClusterInfoResponse;
 
 /** Converts between {@link JoinMessage.DescribeResponse} and its message in {@code join.proto}. */
 final class JoinCodec {
     private JoinCodec() {}
 
-    static ClusterAnswer encode(JoinMessage.DescribeResponse response) {
+    static ClusterInfoResponse encode(JoinMessage.DescribeResponse response) {
         return switch (response) {
-            case NotReady notReady -> ClusterAnswer.getDefaultInstance();
+            case NotReady notReady -> ClusterInfoResponse.getDefaultInstance();
             case Starting starting ->
-                ClusterAnswer.newBuilder()
+                ClusterInfoResponse.newBuilder()
                         .setClusterId(starting.clusterId())
-                        .setHistory(incarnation(starting.incarnation()))
+                        .setIncarnation(incarnation(starting.incarnation()))
                         .build();
             case Bootstrapping bootstrapping ->
-                ClusterAnswer.newBuilder()
-                        .setFounder(io.actd.protocol.join.Founder.newBuilder()
+                ClusterInfoResponse.newBuilder()
+                        .setBootstrapping(BootstrappingMember.newBuilder()
                                 .setClusterId(bootstrapping.clusterId())
                                 .setMemberId(bootstrapping.memberId())
                                 .setDisk(bootstrapping.disk())
                                 .putAllProposal(bootstrapping.proposal()))
                         .build();
             case Described described ->
-                ClusterAnswer.newBuilder()
+                ClusterInfoResponse.newBuilder()
                         .setReady(true)
                         .setClusterId(described.cluster().id())
                         .setClusterVersion(described.cluster().version())
                         .addAllMembers(described.cluster().members())
                         .setRemoved(described.removed())
                         .setReplacementRemoved(described.replacementRemoved())
-                        .setHistory(incarnation(described.cluster().incarnation()))
+                        .setIncarnation(incarnation(described.cluster().incarnation()))
                         .setHasLeader(described.hasLeader())
                         .setUptimeSeconds(described.uptimeSeconds())
                         .putAllDisks(described.cluster().disks())
@@ -43,19 +45,19 @@ final class JoinCodec {
         };
     }
 
-    static JoinMessage.DescribeResponse decode(ClusterAnswer response) {
-        if (response.hasFounder()) {
-            var bootstrapping = response.getFounder();
+    static JoinMessage.DescribeResponse decode(ClusterInfoResponse response) {
+        if (response.hasBootstrapping()) {
+            var bootstrapping = response.getBootstrapping();
             return new Bootstrapping(
                     bootstrapping.getClusterId(),
                     bootstrapping.getMemberId(),
                     bootstrapping.getDisk(),
                     bootstrapping.getProposalMap());
         }
-        var encoded = response.getHistory();
-        var incarnation = new Incarnation(encoded.getId(), encoded.getSince(), encoded.getFoundersMap());
+        var encoded = response.getIncarnation();
+        var incarnation = new Incarnation(encoded.getId(), encoded.getSince(), encoded.getInitialDisksMap());
         if (!response.getReady())
-            return response.hasHistory() ? new Starting(response.getClusterId(), incarnation) : NotReady.INSTANCE;
+            return response.hasIncarnation() ? new Starting(response.getClusterId(), incarnation) : NotReady.INSTANCE;
         var cluster = new ClusterDescription(
                 response.getClusterId(),
                 response.getClusterVersion(),
@@ -70,11 +72,11 @@ final class JoinCodec {
                 response.getUptimeSeconds());
     }
 
-    private static io.actd.protocol.join.History incarnation(Incarnation incarnation) {
-        return io.actd.protocol.join.History.newBuilder()
+    private static ClusterIncarnation incarnation(Incarnation incarnation) {
+        return ClusterIncarnation.newBuilder()
                 .setId(incarnation.id())
                 .setSince(incarnation.sinceMillis())
-                .putAllFounders(incarnation.initialDisks())
+                .putAllInitialDisks(incarnation.initialDisks())
                 .build();
     }
 }

@@ -87,12 +87,12 @@ final class MessageCodec {
                         .setPreVote(m.preVote())
                         .setLeadershipTransfer(m.leadershipTransfer()));
             case Message.RequestVoteResponse m ->
-                out.setRequestVoteReply(PeerProto.RequestVoteReply.newBuilder()
+                out.setRequestVoteResponse(PeerProto.RequestVoteResponse.newBuilder()
                         .setPreVote(m.preVote())
                         .setGranted(m.granted()));
             case Message.AppendEntries m -> out.setAppendEntries(encode(m));
             case Message.AppendEntriesResponse m ->
-                out.setAppendEntriesReply(PeerProto.AppendEntriesReply.newBuilder()
+                out.setAppendEntriesResponse(PeerProto.AppendEntriesResponse.newBuilder()
                         .setMatchIndex(m.matchIndex())
                         .setRejected(m.rejected())
                         .setHint(encode(m.hint())));
@@ -101,14 +101,14 @@ final class MessageCodec {
                         .setCommitIndex(m.commitIndex())
                         .setReadRound(m.readRound()));
             case Message.HeartbeatResponse m ->
-                out.setHeartbeatReply(PeerProto.Heartbeat.newBuilder().setReadRound(m.readRound()));
+                out.setHeartbeatResponse(PeerProto.Heartbeat.newBuilder().setReadRound(m.readRound()));
             case Message.InstallSnapshot m -> out.setInstallSnapshot(encode(m.snapshot()));
             case Message.TimeoutNow m -> out.setTimeoutNow(EMPTY);
             case Message.ForwardedProposal m -> out.setForwardedProposal(encode(m));
             case Message.ReadIndexRequest m ->
                 out.setReadIndexRequest(PeerProto.ReadIndex.newBuilder().setReadId(m.readId()));
             case Message.ReadIndexResponse m ->
-                out.setReadIndexReply(
+                out.setReadIndexResponse(
                         PeerProto.ReadIndex.newBuilder().setReadId(m.readId()).setReadIndex(m.readIndex()));
         }
     }
@@ -164,13 +164,13 @@ final class MessageCodec {
                 yield raft(new Message.RequestVote(
                         from, to, term, decode(m.getLast()), m.getPreVote(), m.getLeadershipTransfer()));
             }
-            case REQUEST_VOTE_REPLY -> {
-                var m = in.getRequestVoteReply();
+            case REQUEST_VOTE_RESPONSE -> {
+                var m = in.getRequestVoteResponse();
                 yield raft(new Message.RequestVoteResponse(from, to, term, m.getPreVote(), m.getGranted()));
             }
             case APPEND_ENTRIES -> raft(decode(in.getAppendEntries(), from, to, term));
-            case APPEND_ENTRIES_REPLY -> {
-                var m = in.getAppendEntriesReply();
+            case APPEND_ENTRIES_RESPONSE -> {
+                var m = in.getAppendEntriesResponse();
                 yield raft(new Message.AppendEntriesResponse(
                         from, to, term, m.getMatchIndex(), m.getRejected(), decode(m.getHint())));
             }
@@ -178,17 +178,17 @@ final class MessageCodec {
                 var m = in.getHeartbeat();
                 yield raft(new Message.Heartbeat(from, to, term, m.getCommitIndex(), m.getReadRound()));
             }
-            case HEARTBEAT_REPLY ->
+            case HEARTBEAT_RESPONSE ->
                 raft(new Message.HeartbeatResponse(
-                        from, to, term, in.getHeartbeatReply().getReadRound()));
+                        from, to, term, in.getHeartbeatResponse().getReadRound()));
             case INSTALL_SNAPSHOT -> raft(new Message.InstallSnapshot(from, to, term, decode(in.getInstallSnapshot())));
             case TIMEOUT_NOW -> raft(new Message.TimeoutNow(from, to, term));
             case FORWARDED_PROPOSAL -> raft(decode(in.getForwardedProposal(), from, to, term));
             case READ_INDEX_REQUEST ->
                 raft(new Message.ReadIndexRequest(
                         from, to, term, in.getReadIndexRequest().getReadId()));
-            case READ_INDEX_REPLY -> {
-                var m = in.getReadIndexReply();
+            case READ_INDEX_RESPONSE -> {
+                var m = in.getReadIndexResponse();
                 yield raft(new Message.ReadIndexResponse(from, to, term, m.getReadId(), m.getReadIndex()));
             }
             case REPEATED_PROPOSAL ->

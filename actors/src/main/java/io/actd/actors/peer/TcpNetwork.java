@@ -2,8 +2,8 @@ package io.actd.actors.peer;
 
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.environment.Environment;
-import io.actd.protocol.join.ClusterAnswer;
-import io.actd.protocol.join.ClusterQuestion;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
@@ -73,7 +73,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     public void listen(
             List<String> urls,
             ActorSystem<?> system,
-            Function<ClusterQuestion, CompletionStage<ClusterAnswer>> directory)
+            Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory)
             throws IOException {
         var config = system.settings().config();
         var relay = PeerConfig.hasCluster(config)
@@ -83,10 +83,10 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         var port = new PeerPort(io, tls, relay, log, (channel, request) -> {
             switch (request.getPurposeCase()) {
                 case OPEN_CHANNEL -> onOpenChannel(channel, request.getOpenChannel());
-                case QUESTION ->
+                case CLUSTER_INFO ->
                     directory
-                            .apply(request.getQuestion())
-                            .thenAccept(response -> respond(channel, response().setAnswer(response)));
+                            .apply(request.getClusterInfo())
+                            .thenAccept(response -> respond(channel, response().setClusterInfo(response)));
                 case PURPOSE_NOT_SET -> respond(channel, response());
             }
         });
@@ -154,10 +154,10 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
      *
      * @param onConnected runs on any thread when the socket is open
      */
-    public CompletableFuture<ClusterAnswer> ask(
-            String url, ClusterQuestion query, Duration timeout, Runnable onConnected) {
-        var request = HandshakeRequest.newBuilder().setQuestion(query).build();
-        return request(url, request, timeout, onConnected).thenApply(HandshakeResponse::getAnswer);
+    public CompletableFuture<ClusterInfoResponse> ask(
+            String url, ClusterInfoRequest query, Duration timeout, Runnable onConnected) {
+        var request = HandshakeRequest.newBuilder().setClusterInfo(query).build();
+        return request(url, request, timeout, onConnected).thenApply(HandshakeResponse::getClusterInfo);
     }
 
     /** Whether another process runs at that URL with this member's ID. Fails like {@link #ask}. */

@@ -12,8 +12,8 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.protocol.join.ClusterAnswer;
-import io.actd.protocol.join.ClusterQuestion;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ class PeerTlsTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(PeerConfig.withoutCluster().withFallback(ConfigFactory.load()));
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final ClusterAnswer RESPONSE =
-            ClusterAnswer.newBuilder().setClusterId(7).build();
+    private static final ClusterInfoResponse RESPONSE =
+            ClusterInfoResponse.newBuilder().setClusterId(7).build();
 
     @TempDir
     Path dir;
@@ -67,8 +67,9 @@ class PeerTlsTest {
         try (var server = network("server", version);
                 var client = network("client", version)) {
             server.listen(List.of(listenUrl), KIT.system(), request -> CompletableFuture.completedFuture(RESPONSE));
-            Supplier<ClusterAnswer> ask = () -> client.ask(url, ClusterQuestion.getDefaultInstance(), TIMEOUT, () -> {})
-                    .join();
+            Supplier<ClusterInfoResponse> ask =
+                    () -> client.ask(url, ClusterInfoRequest.getDefaultInstance(), TIMEOUT, () -> {})
+                            .join();
             // The first handshake of a JVM may time out on a busy host.
             if (accepted) assertEquals(RESPONSE, KIT.createTestProbe().awaitAssert(TIMEOUT, ask::get));
             else assertThrows(CompletionException.class, ask::get);

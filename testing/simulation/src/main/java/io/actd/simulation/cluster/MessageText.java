@@ -79,8 +79,8 @@ final class MessageText {
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
                     case PeerMessage.ProposalsRejected rejected ->
                         "Refused " + rejected.requestIds().size();
-                    case PeerMessage.LeaderRequest request -> "LeaderQuestion " + request.kind();
-                    case PeerMessage.LeaderResponse response -> "LeaderAnswer " + response.error();
+                    case PeerMessage.LeaderRequest request -> "LeaderRequest " + request.kind();
+                    case PeerMessage.LeaderResponse response -> "LeaderResponse " + response.error();
                 };
     }
 
