@@ -3,7 +3,9 @@ package io.actd.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.grpc.auth.AuthConfig;
+import io.actd.grpc.auth.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
+import io.actd.persistence.state.AuthInfo;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.state.Command;
 import io.actd.protocol.api.AuthRoleAddRequest;
@@ -32,6 +34,9 @@ class JwtValidityTest {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    private static final SecretKeySpec SECRET = new SecretKeySpec(new byte[32], "HmacSHA256");
+    private static final JwtTokenProvider JWT = new JwtTokenProvider("HS256", SECRET, SECRET, Duration.ofHours(1));
+
     @TempDir
     static Path dir;
 
@@ -42,9 +47,8 @@ class JwtValidityTest {
     private String token;
 
     private static void start() throws Exception {
-        var secret = new SecretKeySpec(new byte[32], "HmacSHA256");
         var config = new TestApiConfig();
-        config.auth = new AuthConfig(new JwtTokenProvider("HS256", secret, secret, Duration.ofHours(1)), false, 4);
+        config.auth = new AuthConfig(JWT, false, 4);
         server = TestServer.start(dir, config.build("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> {
             member = new FaultInjectingMember(api);
             return member;
@@ -112,6 +116,16 @@ class JwtValidityTest {
         administer("user/delete", "{'name':'$'}");
         createUser();
         assertKeyAccess(OLD);
+    }
+
+    @Test
+    void tokenFromBeforeARestore_isCheckedAgainstThePassword() throws Exception {
+        var auth = member.state().auth();
+        var ahead = new AuthInfo(user, auth.revision() + 100);
+        var beforeRestore = JWT.issue(new JwtClaims(ahead, auth.digest(user)));
+        assertEquals("", error(beforeRestore, "kv/put", "{'key':'YQ=='}"));
+        administer("user/changepw", "{'name':'$','password':'new'}");
+        assertEquals(OLD, error(beforeRestore, "kv/put", "{'key':'YQ=='}"));
     }
 
     @Test

@@ -19,9 +19,11 @@ public record JwtClaims(AuthInfo login, @Nullable UserDigest digest) {
     /** Returns the identity of the bearer in this state, or null if the user was deleted or has a new password. */
     @Nullable
     AuthInfo identityIn(AuthState auth) {
-        if (digest == null || Long.compareUnsigned(login.authRevision(), auth.revision()) >= 0) return login;
+        if (digest == null) return login;
+        // Also for a token that is ahead of this state: after a restore, the same revisions have other users.
         var current = auth.digest(login.user());
         if (current == null || !current.password().equals(digest.password())) return null;
-        return current.equals(digest) ? new AuthInfo(login.user(), auth.revision()) : login;
+        boolean behind = Long.compareUnsigned(login.authRevision(), auth.revision()) < 0;
+        return behind && current.equals(digest) ? new AuthInfo(login.user(), auth.revision()) : login;
     }
 }
