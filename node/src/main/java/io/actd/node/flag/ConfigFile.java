@@ -58,8 +58,8 @@ public final class ConfigFile {
             "help",
             "h");
 
-    /** An empty value of any other key selects the default. These keys determine the identity of a new cluster. */
-    private static final Set<String> MAY_BE_EMPTY = Set.of("initial-cluster", "initial-cluster-token");
+    /** An empty value of any other key selects the default. For these keys, an empty value has a meaning. */
+    private static final Set<String> MAY_BE_EMPTY = Set.of("auth-token", "initial-cluster", "initial-cluster-token");
 
     /** White space after a key, and before a comment or line end. YAML allows tabs there, but SnakeYAML does not. */
     private static final Pattern SEPARATORS = Pattern.compile("(?m)(?<=^[ \\w-]{1,80}:)[ \t]+|[ \t]+(?=#|$)");

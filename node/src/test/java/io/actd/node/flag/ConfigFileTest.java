@@ -152,13 +152,14 @@ class ConfigFileTest {
     }
 
     @Test
-    void emptyValue_selectsTheDefaultExceptForTheInitialCluster() throws Exception {
+    void emptyValue_selectsTheDefaultUnlessItHasAMeaning() throws Exception {
         var settings =
                 read("{listen-peer-urls: '', initial-cluster-state: '', metrics: '', cors: ~, initial-cluster: ''}");
         assertEquals("http://localhost:2380", settings.text("listen-peer-urls"));
         assertEquals("new", settings.text("initial-cluster-state"));
         assertEquals("*", settings.text("cors"));
         assertTrue(settings.isSet("initial-cluster"));
+        assertEquals("", read("auth-token: ''").text("auth-token"));
     }
 
     @Test
