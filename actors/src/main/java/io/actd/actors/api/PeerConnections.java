@@ -46,7 +46,7 @@ public final class PeerConnections {
     public void recordShutdown(long peer) {
         long silentSince = clock.nanoTime() - idleTimeoutNanos - 1;
         byPeer.computeIfPresent(
-                peer, (id, recordMessage) -> new Activity(silentSince, silentSince, recordMessage.disconnects()));
+                peer, (id, known) -> new Activity(silentSince, silentSince, known.disconnects()));
     }
 
     /** Stops tracking all peers that are not in this set. */
@@ -61,21 +61,21 @@ public final class PeerConnections {
 
     /** How long this peer has been connected without interruption, in nanoseconds; negative if it is not connected. */
     public long connectedNanos(long peer) {
-        var recordMessage = byPeer.get(peer);
+        var known = byPeer.get(peer);
         long now = clock.nanoTime();
-        if (recordMessage == null || isIdle(recordMessage, now)) return -1;
-        return Math.max(0, now - recordMessage.firstNanos());
+        if (known == null || isIdle(known, now)) return -1;
+        return Math.max(0, now - known.firstNanos());
     }
 
-    private boolean isIdle(Activity recordMessage, long now) {
-        return now - recordMessage.lastNanos() > idleTimeoutNanos;
+    private boolean isIdle(Activity known, long now) {
+        return now - known.lastNanos() > idleTimeoutNanos;
     }
 
     /** How often this peer has disconnected, including a current disconnection. */
     public long disconnects(long peer) {
-        var recordMessage = byPeer.get(peer);
-        if (recordMessage == null) return 0;
-        return recordMessage.disconnects() + (isIdle(recordMessage, clock.nanoTime()) ? 1 : 0);
+        var known = byPeer.get(peer);
+        if (known == null) return 0;
+        return known.disconnects() + (isIdle(known, clock.nanoTime()) ? 1 : 0);
     }
 
     /** The peer of this set that has been connected longest; empty if none is connected. */

@@ -246,21 +246,21 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         return call.sentTo == 0 || call.forward.kind() != LeaderRequestKind.PROMOTE;
     }
 
-    private void onPeerResponse(LeaderResponse respond) {
-        var call = pending.get(respond.requestId());
+    private void onPeerResponse(LeaderResponse leaderResponse) {
+        var call = pending.get(leaderResponse.requestId());
         if (call == null) return; // already completed or timed out
-        if (respond.error() == null) {
-            pending.remove(respond.requestId());
-            var response = decodeResponse(call, respond.response());
+        if (leaderResponse.error() == null) {
+            pending.remove(leaderResponse.requestId());
+            var response = decodeResponse(call, leaderResponse.response());
             if (call.forward.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
                 listings.addCommittedKeys(lease, call.forward.reply());
             else call.forward.reply().complete(Outcome.success(response));
-        } else if (leadershipMoved(respond.error())) {
-            if (respond.from() != call.sentTo) return; // stale: the request has since been sent to another leader
+        } else if (leadershipMoved(leaderResponse.error())) {
+            if (leaderResponse.from() != call.sentTo) return; // stale: the request has since been sent to another leader
             call.sentTo = 0; // resent at the next tick, or once another leader is known
         } else {
-            pending.remove(respond.requestId());
-            call.forward.reply().complete(Outcome.failure(respond.error()));
+            pending.remove(leaderResponse.requestId());
+            call.forward.reply().complete(Outcome.failure(leaderResponse.error()));
         }
     }
 

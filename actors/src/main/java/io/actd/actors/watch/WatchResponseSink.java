@@ -38,5 +38,5 @@ public interface WatchResponseSink {
     }
 
     /** Fails the RPC with this error. */
-    void fail(EtcdError authorize);
+    void fail(EtcdError error);
 }

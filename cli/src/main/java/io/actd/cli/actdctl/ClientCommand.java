@@ -155,21 +155,21 @@ abstract class ClientCommand implements Callable<Integer> {
         println("\"RaftTerm\" : " + Long.toUnsignedString(header.getRaftTerm()));
     }
 
-    final void printFields(String prefix, KeyValue printKeyValue) {
-        println("\"" + prefix + "Key\" : " + GoText.quote(printKeyValue.getKey()));
-        println("\"" + prefix + "CreateRevision\" : " + printKeyValue.getCreateRevision());
-        println("\"" + prefix + "ModRevision\" : " + printKeyValue.getModRevision());
-        println("\"" + prefix + "Version\" : " + printKeyValue.getVersion());
-        println("\"" + prefix + "Value\" : " + GoText.quote(printKeyValue.getValue()));
+    final void printFields(String prefix, KeyValue keyValue) {
+        println("\"" + prefix + "Key\" : " + GoText.quote(keyValue.getKey()));
+        println("\"" + prefix + "CreateRevision\" : " + keyValue.getCreateRevision());
+        println("\"" + prefix + "ModRevision\" : " + keyValue.getModRevision());
+        println("\"" + prefix + "Version\" : " + keyValue.getVersion());
+        println("\"" + prefix + "Value\" : " + GoText.quote(keyValue.getValue()));
         println("\"" + prefix + "Lease\" : "
                 + (flags().hex
-                        ? "%016x".formatted(printKeyValue.getLease())
-                        : Long.toString(printKeyValue.getLease())));
+                        ? "%016x".formatted(keyValue.getLease())
+                        : Long.toString(keyValue.getLease())));
     }
 
-    final void printKeyValue(KeyValue printKeyValue, boolean valueOnly) {
-        if (!valueOnly) bytes(printKeyValue.getKey());
-        bytes(printKeyValue.getValue());
+    final void printKeyValue(KeyValue keyValue, boolean valueOnly) {
+        if (!valueOnly) bytes(keyValue.getKey());
+        bytes(keyValue.getValue());
     }
 
     final void bytes(ByteString bytes) {

@@ -63,10 +63,10 @@ public final class AccessControl {
      * if the token is invalid.
      */
     public @Nullable String userName(Caller caller) {
-        var authenticate = authenticate(caller);
-        if (authenticate != null && !authenticate.user().isEmpty()) return authenticate.user();
+        var authInfo = authenticate(caller);
+        if (authInfo != null && !authInfo.user().isEmpty()) return authInfo.user();
         var tls = caller.tls();
-        return authenticate == null || tls == null ? null : CommonName.of(tls);
+        return authInfo == null || tls == null ? null : CommonName.of(tls);
     }
 
     /** Runs the check for the caller. Returns the error, or null if the request is allowed. */
@@ -104,9 +104,9 @@ public final class AccessControl {
      * @return true if the call was rejected
      */
     public boolean rejectIfDenied(UnaryCall call, Check check) {
-        var authorize = authorize(call.caller(), check);
-        if (authorize != null) call.reject(authorize);
-        return authorize != null;
+        var denial = authorize(call.caller(), check);
+        if (denial != null) call.reject(denial);
+        return denial != null;
     }
 
     /**
@@ -116,8 +116,8 @@ public final class AccessControl {
     public Outcome read(Caller caller, Check check, Supplier<Outcome> read) {
         while (true) {
             var before = member.state().auth();
-            var authorize = authorize(caller, check);
-            if (authorize != null) return Outcome.failure(authorize);
+            var denial = authorize(caller, check);
+            if (denial != null) return Outcome.failure(denial);
             var outcome = read.get();
             if (member.state().auth() == before) return outcome;
         }
@@ -128,9 +128,9 @@ public final class AccessControl {
      * invalid.
      */
     public void identify(Caller caller, ResponseCallback callback, Consumer<AuthInfo> then) {
-        var authenticate = authenticate(caller);
-        if (authenticate != null) {
-            then.accept(authenticate);
+        var authInfo = authenticate(caller);
+        if (authInfo != null) {
+            then.accept(authInfo);
             return;
         }
         Runnable retry = () -> {
@@ -138,7 +138,7 @@ public final class AccessControl {
             if (retried != null) then.accept(retried);
             else callback.complete(Outcome.failure(tokenError(caller)));
         };
-        afterTokenApplied(caller, retry, authorize -> callback.complete(Outcome.failure(authorize)));
+        afterTokenApplied(caller, retry, denial -> callback.complete(Outcome.failure(denial)));
     }
 
     /**
@@ -157,8 +157,8 @@ public final class AccessControl {
             }
 
             @Override
-            public void reject(EtcdError authorize) {
-                onError.accept(authorize);
+            public void reject(EtcdError denial) {
+                onError.accept(denial);
             }
         });
     }

@@ -45,14 +45,14 @@ public final class Metadata {
      * Sets the deadline from a {@code grpc-timeout} value. Returns false if the value is malformed (spec wire.md §8.5).
      */
     public boolean addTimeout(String timeout) {
-        long parseTimeoutNanos = parseTimeoutNanos(timeout);
-        setDeadlineAfter(parseTimeoutNanos);
-        return parseTimeoutNanos != MALFORMED;
+        long nanos = parseTimeoutNanos(timeout);
+        setDeadlineAfter(nanos);
+        return nanos != MALFORMED;
     }
 
     /** Sets the deadline of the call, counted from now. */
-    public void setDeadlineAfter(long parseTimeoutNanos) {
-        deadlineNanos = Math.max(1, System.nanoTime() + Math.min(parseTimeoutNanos, MAX_TIMEOUT_NANOS));
+    public void setDeadlineAfter(long nanos) {
+        deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, MAX_TIMEOUT_NANOS));
     }
 
     /** Returns the caller that sent this metadata with the request. */

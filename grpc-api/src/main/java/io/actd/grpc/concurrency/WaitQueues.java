@@ -99,8 +99,8 @@ public final class WaitQueues {
     }
 
     /** Spec LK-1. */
-    static ByteString key(ByteString name, long ensureLease) {
-        return keyRange(name).key().concat(ByteString.copyFromUtf8(Long.toString(ensureLease, 16)));
+    static ByteString key(ByteString name, long leaseId) {
+        return keyRange(name).key().concat(ByteString.copyFromUtf8(Long.toString(leaseId, 16)));
     }
 
     private static RpcException failure(EtcdError error) {
@@ -112,8 +112,8 @@ public final class WaitQueues {
     }
 
     /** The given lease, or a new lease if it is 0. */
-    CompletionStage<Long> ensureLease(long ensureLease, Caller caller) {
-        if (ensureLease != 0) return CompletableFuture.completedStage(ensureLease);
+    CompletionStage<Long> ensureLease(long leaseId, Caller caller) {
+        if (leaseId != 0) return CompletableFuture.completedStage(leaseId);
         var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build();
         return propose(proposer.leaseGrant(grant), caller, LeaseGrantResponse.class)
                 .thenApply(LeaseGrantResponse::getID);
@@ -149,8 +149,8 @@ public final class WaitQueues {
                         .setCreateRevision(revision));
     }
 
-    static RequestOp put(ByteString key, ByteString value, long ensureLease) {
-        var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(ensureLease);
+    static RequestOp put(ByteString key, ByteString value, long leaseId) {
+        var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId);
         return RequestOp.newBuilder().setRequestPut(put).build();
     }
 

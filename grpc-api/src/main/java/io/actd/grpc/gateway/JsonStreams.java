@@ -76,8 +76,8 @@ record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
      * If the client disconnects before it, the stream is cancelled here; afterwards the connection cancels it.
      */
     CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
-            Source<ByteString, NotUsed> serveWebSocket, HttpRequest request) {
-        var running = serveWebSocket
+            Source<ByteString, NotUsed> input, HttpRequest request) {
+        var running = input
                 .viaMat(KillSwitches.single(), Keep.right())
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())

@@ -218,17 +218,17 @@ public final class MaintenanceService implements Maintenance {
         switch (request.getAction()) {
             case VALIDATE ->
                 member.linearizableRead(new LinearizableRead(member, call, () -> {
-                    var validateDowngrade = validateDowngrade(request.getVersion());
-                    if (validateDowngrade == null) sendDowngradeResponse(call);
-                    else call.reject(validateDowngrade);
+                    var invalid = validateDowngrade(request.getVersion());
+                    if (invalid == null) sendDowngradeResponse(call);
+                    else call.reject(invalid);
                 }));
             case ENABLE ->
                 member.linearizableRead(new LinearizableRead(member, call, () -> {
-                    var validateDowngrade = validateDowngrade(request.getVersion());
-                    if (validateDowngrade == null)
+                    var invalid = validateDowngrade(request.getVersion());
+                    if (invalid == null)
                         setDowngrade(
                                 true, ServerVersion.parse(request.getVersion()).toEtcdVersion(), call);
-                    else call.reject(validateDowngrade);
+                    else call.reject(invalid);
                 }));
             case CANCEL -> setDowngrade(false, "", call);
             case UNRECOGNIZED -> call.reject(EtcdError.UNKNOWN_METHOD);

@@ -120,10 +120,10 @@ final class HttpReplayer implements AutoCloseable {
     }
 
     private void overHttp2(JsonNode step) throws Exception {
-        var checkResponse = Http2Call.get(server.port(), text(step, "path"));
-        assertEquals(text(step, "status"), checkResponse.get(":status"));
-        assertEquals(text(step, "contentType"), checkResponse.get("content-type"));
-        compare(text(step, "answer"), checkResponse.get(""));
+        var http2Response = Http2Call.get(server.port(), text(step, "path"));
+        assertEquals(text(step, "status"), http2Response.get(":status"));
+        assertEquals(text(step, "contentType"), http2Response.get("content-type"));
+        compare(text(step, "answer"), http2Response.get(""));
     }
 
     private void stream(JsonNode step) throws Exception {
@@ -156,10 +156,10 @@ final class HttpReplayer implements AutoCloseable {
         }
     }
 
-    private void compare(String recorded, String checkResponse) {
+    private void compare(String recorded, String http2Response) {
         var expected = parsed(recorded);
-        var given = expected.isTextual() ? TextNode.valueOf(checkResponse) : parsed(checkResponse);
-        if (!placeholders.match(expected, given)) fail("received " + checkResponse);
+        var given = expected.isTextual() ? TextNode.valueOf(http2Response) : parsed(http2Response);
+        if (!placeholders.match(expected, given)) fail("received " + http2Response);
     }
 
     /** Text that is not JSON is compared literally. */

@@ -8,10 +8,10 @@ final class IndexTimestamps {
 
     private final long[] indices = new long[CAPACITY];
     private final long[] nanos = new long[CAPACITY];
-    private long record;
+    private long recorded;
 
     synchronized void record(long index, long now) {
-        int slot = (int) (record++ % CAPACITY);
+        int slot = (int) (recorded++ % CAPACITY);
         indices[slot] = index;
         nanos[slot] = now;
     }
@@ -22,7 +22,7 @@ final class IndexTimestamps {
      */
     synchronized long timeOf(long index, long otherwise) {
         long found = otherwise;
-        for (long i = record - 1; i >= Math.max(0, record - CAPACITY) && indices[(int) (i % CAPACITY)] >= index; i--) {
+        for (long i = recorded - 1; i >= Math.max(0, recorded - CAPACITY) && indices[(int) (i % CAPACITY)] >= index; i--) {
             found = nanos[(int) (i % CAPACITY)];
         }
         return found;

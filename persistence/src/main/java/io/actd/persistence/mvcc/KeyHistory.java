@@ -313,18 +313,18 @@ abstract sealed class KeyHistory {
         return version > 0 ? put : put.deleted(main + distance, (int) readVarint(in));
     }
 
-    static void putVarint(ByteBuffer out, long readVarint) {
-        long rest = readVarint;
+    static void putVarint(ByteBuffer out, long varint) {
+        long rest = varint;
         for (; rest >>> 7 != 0; rest >>>= 7) out.put((byte) (rest | 0x80));
         out.put((byte) rest);
     }
 
     static long readVarint(ByteBuffer in) {
-        long readVarint = 0;
+        long varint = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = in.get();
-            readVarint |= (next & 0x7fL) << shift;
-            if (next >= 0) return readVarint;
+            varint |= (next & 0x7fL) << shift;
+            if (next >= 0) return varint;
         }
     }
 

@@ -188,12 +188,12 @@ public final class PackedKeyMap {
 
         private long readVarint() {
             byte next = block[end++];
-            long readVarint = next & 0x7f;
+            long varint = next & 0x7f;
             for (int shift = 7; next < 0; shift += 7) {
                 next = block[end++];
-                readVarint |= (next & 0x7fL) << shift;
+                varint |= (next & 0x7fL) << shift;
             }
-            return readVarint;
+            return varint;
         }
 
         /** Moves to the first entry that is not less than {@code key}; true if it is that key. */

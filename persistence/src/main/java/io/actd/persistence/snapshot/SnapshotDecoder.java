@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotDecoder {
     /** Receives the decoded content, in order. */
     interface Sink {
-        void onHeader(SnapshotHeader onHeader);
+        void onHeader(SnapshotHeader decodedHeader);
 
         void onRecord(Bucket bucket, byte[] key, byte[] value);
     }

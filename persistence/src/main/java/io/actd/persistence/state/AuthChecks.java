@@ -60,9 +60,9 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
 
     /** A user may query its own roles; only root may query others. */
     public @Nullable EtcdError checkRoleAccess(String name) {
-        var requireAuthenticated = state.user(caller.user());
-        return requireAuthenticated != null
-                        && requireAuthenticated.getRolesList().contains(name)
+        var user = state.user(caller.user());
+        return user != null
+                        && user.getRolesList().contains(name)
                 ? null
                 : requireRoot();
     }

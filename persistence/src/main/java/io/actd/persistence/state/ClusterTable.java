@@ -93,8 +93,8 @@ final class ClusterTable implements MembershipView {
     @Override
     public Map<Long, Long> disks() {
         var disks = new HashMap<Long, Long>();
-        registrations.forEach((id, setRegistration) -> {
-            if (setRegistration.disk() != null) disks.put(id, setRegistration.disk());
+        registrations.forEach((id, registration) -> {
+            if (registration.disk() != null) disks.put(id, registration.disk());
         });
         return disks;
     }
@@ -115,10 +115,10 @@ final class ClusterTable implements MembershipView {
                 .count();
     }
 
-    private void setRegistration(long memberId, MemberRegistration setRegistration) {
+    private void setRegistration(long memberId, MemberRegistration registration) {
         var changed = new HashMap<>(registrations);
-        if (setRegistration.equals(MemberRegistration.DEFAULT)) changed.remove(memberId);
-        else changed.put(memberId, setRegistration);
+        if (registration.equals(MemberRegistration.DEFAULT)) changed.remove(memberId);
+        else changed.put(memberId, registration);
         registrations = Map.copyOf(changed);
     }
 
@@ -147,13 +147,13 @@ final class ClusterTable implements MembershipView {
     }
 
     /** Like {@link #put(Member)}, with a new registration. */
-    void put(Member member, MemberRegistration setRegistration) {
-        put(member, setRegistration, member.getID());
+    void put(Member member, MemberRegistration registration) {
+        put(member, registration, member.getID());
     }
 
-    private void put(Member member, MemberRegistration setRegistration, long replacedId) {
-        setRegistration(member.getID(), setRegistration);
-        backend.put(Bucket.MEMBERS, RecordCodec.hex(member.getID()), MemberJson.member(member, setRegistration));
+    private void put(Member member, MemberRegistration registration, long replacedId) {
+        setRegistration(member.getID(), registration);
+        backend.put(Bucket.MEMBERS, RecordCodec.hex(member.getID()), MemberJson.member(member, registration));
         var others = without(replacedId);
         others.add(member);
         replaceAndStore(others);
@@ -166,9 +166,9 @@ final class ClusterTable implements MembershipView {
     }
 
     /** Removes one member and adds another. {@link #all} has exactly one of the two at all times. */
-    void replace(long memberId, Member successor, MemberRegistration setRegistration) {
+    void replace(long memberId, Member successor, MemberRegistration registration) {
         markRemoved(memberId);
-        put(successor, setRegistration, memberId);
+        put(successor, registration, memberId);
     }
 
     private void markRemoved(long memberId) {

@@ -83,41 +83,41 @@ final class SegmentWriter {
         pad(RecordFrame.padding(length));
     }
 
-    void writeMetadata(WalMetadata writeMetadata) throws IOException {
+    void writeMetadata(WalMetadata metadata) throws IOException {
         writeRecord(
                 RecordFrame.METADATA,
                 Metadata.newBuilder()
-                        .setNodeID(writeMetadata.memberId())
-                        .setClusterID(writeMetadata.clusterId())
+                        .setNodeID(metadata.memberId())
+                        .setClusterID(metadata.clusterId())
                         .build()
                         .toByteArray());
     }
 
-    void writeEntry(Entry writeEntry) throws IOException {
+    void writeEntry(Entry entry) throws IOException {
         prefix.clear();
-        prefix.put((byte) 0x08).put(typeOf(writeEntry));
-        varint(prefix.put((byte) 0x10), writeEntry.term());
-        varint(prefix.put((byte) 0x18), writeEntry.index());
-        var payload = writeEntry.payload().bytes();
+        prefix.put((byte) 0x08).put(typeOf(entry));
+        varint(prefix.put((byte) 0x10), entry.term());
+        varint(prefix.put((byte) 0x18), entry.index());
+        var payload = entry.payload().bytes();
         if (payload.length > 0) varint(prefix.put((byte) 0x22), payload.length);
         writeRecord(RecordFrame.ENTRY, prefix.position(), payload);
     }
 
-    void writeHardState(HardState writeHardState) throws IOException {
+    void writeHardState(HardState hardState) throws IOException {
         prefix.clear();
-        varint(prefix.put((byte) 0x08), writeHardState.currentTerm());
-        varint(prefix.put((byte) 0x10), writeHardState.votedFor());
-        varint(prefix.put((byte) 0x18), writeHardState.commitIndex());
+        varint(prefix.put((byte) 0x08), hardState.currentTerm());
+        varint(prefix.put((byte) 0x10), hardState.votedFor());
+        varint(prefix.put((byte) 0x18), hardState.commitIndex());
         writeRecord(RecordFrame.STATE, prefix.position(), NOTHING);
     }
 
-    void writeSnapshot(SnapshotMetadata writeSnapshot) throws IOException {
+    void writeSnapshot(SnapshotMetadata snapshot) throws IOException {
         var message =
-                SnapshotMarkRecord.newBuilder().setIndex(writeSnapshot.index()).setTerm(writeSnapshot.term());
-        if (writeSnapshot.index() > 0) { // spec FM-17
+                SnapshotMarkRecord.newBuilder().setIndex(snapshot.index()).setTerm(snapshot.term());
+        if (snapshot.index() > 0) { // spec FM-17
             message.setConfState(ConfState.newBuilder()
-                    .addAllVoters(writeSnapshot.membership().voters())
-                    .addAllLearners(writeSnapshot.membership().learners())
+                    .addAllVoters(snapshot.membership().voters())
+                    .addAllLearners(snapshot.membership().learners())
                     .setAutoLeave(false));
         }
         writeRecord(RecordFrame.SNAPSHOT, message.build().toByteArray());
@@ -164,8 +164,8 @@ final class SegmentWriter {
     }
 
     /** Spec FM-15. */
-    private static byte typeOf(Entry writeEntry) {
-        return switch (writeEntry.type()) {
+    private static byte typeOf(Entry entry) {
+        return switch (entry.type()) {
             case NORMAL -> 0;
             case CONF_CHANGE -> 1;
         };

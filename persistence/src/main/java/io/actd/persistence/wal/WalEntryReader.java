@@ -169,11 +169,11 @@ public final class WalEntryReader {
          * §7: if the WAL lacks the snapshot's last entry, the snapshot came from the leader and discards all earlier
          * entries.
          */
-        private void onSnapshot(EntryId onSnapshot) {
-            if (onSnapshot.index() < from - 1 || has(onSnapshot)) return;
+        private void onSnapshot(EntryId snapshotId) {
+            if (snapshotId.index() < from - 1 || has(snapshotId)) return;
             ids.clear();
             dropReplaced();
-            if (onSnapshot.index() == from - 1) ids.add(onSnapshot);
+            if (snapshotId.index() == from - 1) ids.add(snapshotId);
         }
 
         /** Returns true if nothing more can be added, unless an entry is overwritten. */

@@ -31,8 +31,8 @@ final class RevisionErrorChecker {
     static List<Violation> check(History history, RevisionTimeline completed, RevisionTimeline compactions) {
         RevisionErrorChecker checker = new RevisionErrorChecker(completed, compactions);
         for (Operation operation : history.operations()) {
-            if (operation.outcome() instanceof Operation.Failure checkError)
-                checker.checkError(operation, checkError.reason());
+            if (operation.outcome() instanceof Operation.Failure failure)
+                checker.checkError(operation, failure.reason());
         }
         return checker.violations;
     }
