@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +21,17 @@ final class KeyIndexMemoryTest {
         "4000, 2000, 1, 2200"
     })
     void estimate_isCloseToTheHeapUsed(int keys, int keyBytes, int revisions, long maxBytesPerKey) {
-        long before = usedAfterCollection();
+        var index = new AtomicReference<>(index(keys, keyBytes, revisions));
+        long estimate = index.get().heapBytes();
+        // Measures what releasing the index frees. While it is built, earlier tests of this JVM still release memory.
+        long withIndex = usedAfterCollection();
+        index.set(null);
+        long used = withIndex - usedAfterCollection();
+        assertEquals(1, (double) estimate / used, 0.3, used + " bytes used");
+        assertTrue(estimate / keys < maxBytesPerKey, estimate / keys + " bytes a key");
+    }
+
+    private static KeyIndex index(int keys, int keyBytes, int revisions) {
         var index = new KeyIndex(KeyNode.Leaf.EMPTY);
         for (int i = 0; i < keys * revisions; i++) {
             index.put(
@@ -31,9 +42,7 @@ final class KeyIndexMemoryTest {
                     0,
                     0);
         }
-        long used = usedAfterCollection() - before;
-        assertEquals(1, (double) index.heapBytes() / used, 0.3, used + " bytes used");
-        assertTrue(index.heapBytes() / keys < maxBytesPerKey, index.heapBytes() / keys + " bytes a key");
+        return index;
     }
 
     private static long usedAfterCollection() {
