@@ -63,8 +63,8 @@ public record Keys(Bytes from, Bytes end) {
         return end.length() == 0;
     }
 
-    /** The part of the range after {@code key}. */
-    Keys after(Bytes key) {
+    /** The part of the range after {@code key}, for reading the next page. */
+    public Keys after(Bytes key) {
         return new Keys(key.concat(ZERO_BYTE), end);
     }
 

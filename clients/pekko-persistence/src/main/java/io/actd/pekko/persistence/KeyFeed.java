@@ -8,7 +8,11 @@ import io.actd.client.Result;
 import io.actd.client.StoreException;
 import io.actd.client.WatchListener;
 import java.util.Comparator;
+import io.actd.client.Op;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
@@ -18,10 +22,11 @@ import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 
 /**
  * Streams the entries of an index in the order of their revisions. It reads the keys rather than their history, so
- * compaction loses no entry. A stream holds all keys of the range in memory while it sorts them.
+ * compaction loses no entry. A stream holds the keys after its offset in memory while it sorts them.
  */
 record KeyFeed(AsyncStore store) {
     private static final int BUFFER_SIZE = 8;
+    private static final int PAGE_SIZE = 1000;
 
     /** The number in an offset; 0 for none. */
     static long value(Offset offset) {
@@ -44,15 +49,35 @@ record KeyFeed(AsyncStore store) {
                 .mapMaterializedValue(ready -> NotUsed.getInstance());
     }
 
-    /** The keys that were last written after a revision. */
+    /** The keys that were last written after a revision. Omits a key that is written again while the range is read. */
     Source<KeyValue, NotUsed> current(Keys keys, long revision) {
-        return snapshot(keys).mapConcat(snapshot -> after(snapshot, revision));
+        return scan(keys, revision).mapConcat(scanned -> after(scanned, revision));
     }
 
     /** {@link #current}, followed by all later puts. */
     Source<KeyValue, NotUsed> live(Keys keys, long revision) {
-        return snapshot(keys).flatMapConcat(snapshot -> Source.from(after(snapshot, revision))
-                .concatLazy(follow(keys, snapshot.revision())));
+        return scan(keys, revision).flatMapConcat(scanned -> Source.from(after(scanned, revision))
+                .concatLazy(follow(keys, scanned.revision())));
+    }
+
+    /**
+     * One element: the keys last written after {@code revision}, up to the revision of the first page. Each page is read
+     * at the latest revision, so a compaction cannot fail the scan.
+     */
+    private Source<Result.GetResult, NotUsed> scan(Keys keys, long revision) {
+        return Source.lazyCompletionStage(() -> store.get(Op.get(keys).limit(PAGE_SIZE))
+                        .thenCompose(first -> scan(keys, first, revision, first.revision(), new ArrayList<>())))
+                .mapMaterializedValue(ready -> NotUsed.getInstance());
+    }
+
+    private CompletionStage<Result.GetResult> scan(
+            Keys keys, Result.GetResult page, long after, long upTo, List<KeyValue> found) {
+        for (var keyValue : page.keyValues()) {
+            if (keyValue.modRevision() > after && keyValue.modRevision() <= upTo) found.add(keyValue);
+        }
+        if (!page.hasMore()) return CompletableFuture.completedStage(new Result.GetResult(found, found.size(), upTo));
+        return store.get(Op.get(keys.after(page.keyValues().getLast().key())).limit(PAGE_SIZE))
+                .thenCompose(next -> scan(keys, next, after, upTo, found));
     }
 
     private Source<KeyValue, NotUsed> follow(Keys keys, long since) {
@@ -94,6 +119,11 @@ record KeyFeed(AsyncStore store) {
         @Override
         public void onError(StoreException cause) {
             queue.fail(cause);
+        }
+
+        @Override
+        public void onClientClosed() {
+            onError(new StoreException("the client is closed", "CANCELLED"));
         }
     }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.client.Keys;
+import io.actd.client.Keys;
+import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
@@ -213,6 +215,25 @@ class ReadJournalIT {
         write(Ledger.of(system, "a"), "a");
         assertEquals(Optional.of("a"), next(live));
         assertEquals(List.of("z", "a"), all(queries.currentPersistenceIds()));
+    }
+
+    @Test
+    void indexOfSeveralPages_isReadInTheOrderOfItsRevisions() throws Exception {
+        var prefix = UUID.randomUUID() + "/";
+        long skipped = store.put(prefix + "skipped", "");
+        for (int batch = 19; batch >= 0; batch--) {
+            var puts = new Op[125];
+            for (int i = 0; i < puts.length; i++) puts[i] = Op.put(prefix + (10_000 + batch * puts.length + i), "");
+            store.when().then(puts).commit();
+        }
+        var read = new KeyFeed(store.async())
+                .current(Keys.prefix(prefix), skipped)
+                .map(keyValue -> keyValue.key().toString())
+                .runWith(Sink.seq(), system)
+                .toCompletableFuture()
+                .get();
+        assertEquals(2500, Set.copyOf(read).size());
+        assertEquals(List.of(prefix + 12_375, prefix + 10_124), List.of(read.getFirst(), read.getLast()));
     }
 
     @Test
