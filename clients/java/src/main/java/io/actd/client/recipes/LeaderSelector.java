@@ -102,7 +102,7 @@ public final class LeaderSelector implements AutoCloseable {
             leading.join();
         } catch (InterruptedException e) {
             leading.interrupt();
-            leading.join(); // the next leader must not start before the task has stopped
+            joinUninterruptibly(leading); // the next leader must not start before the task has stopped
             throw e;
         } finally {
             leadership.close();
@@ -128,7 +128,10 @@ public final class LeaderSelector implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
-        if (Thread.currentThread() == leader) return;
+        if (Thread.currentThread() != leader) joinUninterruptibly(thread);
+    }
+
+    private static void joinUninterruptibly(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {

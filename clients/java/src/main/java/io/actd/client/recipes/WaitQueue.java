@@ -51,17 +51,21 @@ final class WaitQueue {
     /** Joins the queue at its tail. Threads of one session get different keys, so each waits separately. */
     LockHandle join(String prefix, String value) throws InterruptedException {
         var key = Bytes.of(prefix + Long.toHexString(session.lease()) + "-" + KEY_SEQUENCE.incrementAndGet());
+        var pending = store.async()
+                .when(Keys.key(key).isAbsent())
+                .then(Op.put(key, Bytes.of(value)).withSession(session))
+                .otherwise(Op.get(Keys.key(key)))
+                .idempotent()
+                .commit();
         Result.TxnResult joined;
         try {
-            joined = store.when(Keys.key(key).isAbsent())
-                    .then(Op.put(key, Bytes.of(value)).withSession(session))
-                    .otherwise(Op.get(Keys.key(key)))
-                    .idempotent()
-                    .commit();
-        } catch (StoreException e) {
-            // The key may have been written anyway, and would block all later waiters.
-            LockHandle.deleteLater(store, session, Keys.key(key).exists());
-            throw translate(e);
+            joined = pending.toCompletableFuture().get();
+        } catch (InterruptedException | ExecutionException e) {
+            // The key may be written anyway, and would block all later waiters. The delete must not overtake the put.
+            pending.whenComplete((result, failure) -> LockHandle.deleteLater(store, session, Keys.key(key).exists()));
+            if (e instanceof InterruptedException interrupted) throw interrupted;
+            if (e.getCause() instanceof StoreException failure) throw translate(failure);
+            throw new IllegalStateException(e);
         }
         long token = joined.succeeded()
                 ? joined.revision()

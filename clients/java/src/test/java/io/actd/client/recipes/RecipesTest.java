@@ -292,6 +292,32 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
+    void selectorClosedRepeatedly_keepsLeadershipUntilItsTaskHasStopped() throws Exception {
+        var leading = new CountDownLatch(1);
+        var stopping = new CountDownLatch(1);
+        var mayStop = new CompletableFuture<Void>();
+        var selector = new LeaderSelector(store, "closed-twice", "one", LONG, leadership -> {
+            try {
+                leading.countDown();
+                new CountDownLatch(1).await();
+            } finally {
+                stopping.countDown();
+                mayStop.join();
+            }
+        });
+        assertTrue(leading.await(30, TimeUnit.SECONDS));
+        selector.closeAsync();
+        assertTrue(stopping.await(30, TimeUnit.SECONDS));
+        var closed = selector.closeAsync().toCompletableFuture();
+        try (var next = new LeaderLatch(store, "closed-twice", "two", LONG)) {
+            assertFalse(next.await(Duration.ofMillis(500)));
+            mayStop.complete(null);
+            closed.get(30, TimeUnit.SECONDS);
+            assertTrue(next.await(LONG));
+        }
+    }
+
+    @Test
     void taskClosesSelector_resigns() throws Exception {
         var resigned = new CountDownLatch(1);
         var selector = new LinkedBlockingQueue<LeaderSelector>();
