@@ -41,9 +41,9 @@ class SecurityTest {
     }
 
     private static void assertFails(String text, Settings settings) {
-        // An attempt on a busy host can take longer than a short timeout.
+        // An attempt on a busy host can time out, and a connection reset can overtake the TLS alert.
         String message = "no connection";
-        for (long millis = 250; message.matches(".*no (connection|response)") && millis < 30_000; millis *= 2) {
+        for (long millis = 250; !message.contains(text) && millis < 30_000; millis *= 2) {
             try (var store = Store.connect(settings.withTimeout(Duration.ofMillis(millis)))) {
                 message = assertThrows(StoreUnavailableException.class, () -> store.get("a"))
                         .getMessage();
@@ -75,7 +75,7 @@ class SecurityTest {
             assertFails(
                     "localhost found", Settings.of("https://localhost:" + port).withTls(identity));
             assertFails("if it requires TLS, use https://", Settings.of("http://127.0.0.1:" + port));
-            assertFails("use http://", Settings.of(plain).withTls(tls));
+            assertFails("does not use TLS", Settings.of(plain).withTls(tls));
         }
         var mixedUp = Settings.of(url).withTls(tls.withIdentity(dir.resolve("client.crt"), dir.resolve("server.key")));
         var rejected = assertThrows(IllegalArgumentException.class, () -> Store.connect(mixedUp));

@@ -40,12 +40,13 @@ class NemesisTest {
     }
 
     @Test
-    void failpoints_matchDocumentationExceptSlowSync() throws IOException {
+    void failpoints_areThoseDocumentedThatTheSimulationCanReach() throws IOException {
         var names = Pattern.compile("^\\| `([a-z-]+)` \\|", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("../../docs/design/failpoints.md")))
                 .results()
                 .map(row -> row.group(1))
-                .filter(name -> !name.equals("wal-in-sync"));
+                // The simulation has its own slow disks, and no data directories of etcd.
+                .filter(name -> !name.equals("wal-in-sync") && !name.startsWith("convert-"));
         assertEquals(names.toList(), Nemesis.FAILPOINTS);
     }
 
