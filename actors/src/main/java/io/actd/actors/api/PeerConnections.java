@@ -45,8 +45,7 @@ public final class PeerConnections {
     /** Records that this peer announced its shutdown. It counts as disconnected until its next message. */
     public void recordShutdown(long peer) {
         long silentSince = clock.nanoTime() - idleTimeoutNanos - 1;
-        byPeer.computeIfPresent(
-                peer, (id, known) -> new Activity(silentSince, silentSince, known.disconnects()));
+        byPeer.computeIfPresent(peer, (id, known) -> new Activity(silentSince, silentSince, known.disconnects()));
     }
 
     /** Stops tracking all peers that are not in this set. */

@@ -256,7 +256,8 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
                 listings.addCommittedKeys(lease, call.forward.reply());
             else call.forward.reply().complete(Outcome.success(response));
         } else if (leadershipMoved(leaderResponse.error())) {
-            if (leaderResponse.from() != call.sentTo) return; // stale: the request has since been sent to another leader
+            if (leaderResponse.from() != call.sentTo)
+                return; // stale: the request has since been sent to another leader
             call.sentTo = 0; // resent at the next tick, or once another leader is known
         } else {
             pending.remove(leaderResponse.requestId());

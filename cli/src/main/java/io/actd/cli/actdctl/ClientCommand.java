@@ -162,9 +162,7 @@ abstract class ClientCommand implements Callable<Integer> {
         println("\"" + prefix + "Version\" : " + keyValue.getVersion());
         println("\"" + prefix + "Value\" : " + GoText.quote(keyValue.getValue()));
         println("\"" + prefix + "Lease\" : "
-                + (flags().hex
-                        ? "%016x".formatted(keyValue.getLease())
-                        : Long.toString(keyValue.getLease())));
+                + (flags().hex ? "%016x".formatted(keyValue.getLease()) : Long.toString(keyValue.getLease())));
     }
 
     final void printKeyValue(KeyValue keyValue, boolean valueOnly) {

@@ -77,8 +77,7 @@ record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
      */
     CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
             Source<ByteString, NotUsed> input, HttpRequest request) {
-        var running = input
-                .viaMat(KillSwitches.single(), Keep.right())
+        var running = input.viaMat(KillSwitches.single(), Keep.right())
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
                 .run(bodies.materializer());

@@ -22,7 +22,9 @@ final class IndexTimestamps {
      */
     synchronized long timeOf(long index, long otherwise) {
         long found = otherwise;
-        for (long i = recorded - 1; i >= Math.max(0, recorded - CAPACITY) && indices[(int) (i % CAPACITY)] >= index; i--) {
+        for (long i = recorded - 1;
+                i >= Math.max(0, recorded - CAPACITY) && indices[(int) (i % CAPACITY)] >= index;
+                i--) {
             found = nanos[(int) (i % CAPACITY)];
         }
         return found;

@@ -61,10 +61,7 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
     /** A user may query its own roles; only root may query others. */
     public @Nullable EtcdError checkRoleAccess(String name) {
         var user = state.user(caller.user());
-        return user != null
-                        && user.getRolesList().contains(name)
-                ? null
-                : requireRoot();
+        return user != null && user.getRolesList().contains(name) ? null : requireRoot();
     }
 
     /** For requests that every authenticated user may make. */

@@ -112,8 +112,7 @@ final class SegmentWriter {
     }
 
     void writeSnapshot(SnapshotMetadata snapshot) throws IOException {
-        var message =
-                SnapshotMarkRecord.newBuilder().setIndex(snapshot.index()).setTerm(snapshot.term());
+        var message = SnapshotMarkRecord.newBuilder().setIndex(snapshot.index()).setTerm(snapshot.term());
         if (snapshot.index() > 0) { // spec FM-17
             message.setConfState(ConfState.newBuilder()
                     .addAllVoters(snapshot.membership().voters())

@@ -62,7 +62,8 @@ final class WaitQueue {
             joined = pending.toCompletableFuture().get();
         } catch (InterruptedException | ExecutionException e) {
             // The key may be written anyway, and would block all later waiters. The delete must not overtake the put.
-            pending.whenComplete((result, failure) -> LockHandle.deleteLater(store, session, Keys.key(key).exists()));
+            pending.whenComplete((result, failure) ->
+                    LockHandle.deleteLater(store, session, Keys.key(key).exists()));
             if (e instanceof InterruptedException interrupted) throw interrupted;
             if (e.getCause() instanceof StoreException failure) throw translate(failure);
             throw new IllegalStateException(e);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.client.Keys;
-import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
