@@ -53,7 +53,9 @@ class TerminalTest {
         var session = "trap : INT; stty rows 5 cols 60; mode=$(stty -g); '" + java
                 + "' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dactd.screen=true " + Actdctl.class.getName() + " top "
                 + flags + "; status=$?; [ $mode = $(stty -g) ] && echo restored, status $status";
-        var builder = new ProcessBuilder("/usr/bin/script", "-qc", session, "/dev/null").redirectErrorStream(true);
+        // A test run in the background ignores SIGINT, and its child processes would inherit that.
+        var builder = new ProcessBuilder("env", "--default-signal=INT", "/usr/bin/script", "-qc", session, "/dev/null");
+        builder.redirectErrorStream(true);
         builder.environment().put("SHELL", "/bin/sh");
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         terminal = builder.start();

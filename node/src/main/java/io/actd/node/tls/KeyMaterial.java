@@ -1,9 +1,9 @@
 package io.actd.node.tls;
 
+import io.actd.protocol.Pem;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Date;
 import java.util.List;
@@ -27,7 +27,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                 PemFiles.certificates(files.certificate()).stream().distinct().toList();
         var key = PemFiles.privateKey(files.key());
         var own = chain.getFirst();
-        if (!isMatchingPair(key, own)) {
+        if (!Pem.isMatchingPair(key, own.getPublicKey())) {
             throw new TlsException(
                     files.key() + ": the private key does not belong to the certificate in " + files.certificate());
         }
@@ -36,30 +36,6 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                     + own.getNotAfter().toInstant());
         }
         return new KeyMaterial(key, chain);
-    }
-
-    private static boolean isMatchingPair(PrivateKey key, X509Certificate certificate) {
-        var publicKey = certificate.getPublicKey();
-        var algorithm =
-                switch (publicKey.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default ->
-                        publicKey
-                                .getAlgorithm(); // Ed25519 and Ed448 name both the key type and the signature algorithm
-                };
-        try {
-            var sample = new byte[] {1};
-            var signer = Signature.getInstance(algorithm);
-            signer.initSign(key);
-            signer.update(sample);
-            var verifier = Signature.getInstance(algorithm);
-            verifier.initVerify(publicKey);
-            verifier.update(sample);
-            return verifier.verify(signer.sign());
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     KeyManager[] managers() throws GeneralSecurityException {
