@@ -344,6 +344,8 @@ class ClusterSnapshotTest {
             leaveBehind(cluster, follower);
             for (int i = 0; i < 20; i++) ok(leader.put("watched", "missed " + i));
             heal(cluster);
+            // A put that the snapshot already contains would time out, because this member never applies its entry.
+            assertEquals("missed 19", follower.valueOf("watched"));
             ok(follower.put("watched", "after"));
             TestCluster.await("all events", () -> watch.size() >= 21);
             var expected = LongStream.range(0, 20).mapToObj(i -> "missed " + i).toList();

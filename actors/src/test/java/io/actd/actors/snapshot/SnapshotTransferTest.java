@@ -175,13 +175,15 @@ class SnapshotTransferTest {
     void receiverRestarts_transferFailsAndNextSucceeds() throws IOException {
         try (var fixture = new SnapshotTransferFixture()) {
             var held = new AtomicBoolean(true);
+            var dropped = fixture.kit.createTestProbe(PeerMessage.class);
             fixture.injectFaults(message -> {
-                boolean late = message instanceof SnapshotChunk chunk && chunk.seq() >= 9;
-                return late && held.get() ? List.of() : List.of(message);
+                boolean drop = message instanceof SnapshotChunk chunk && chunk.seq() >= 9 && held.get();
+                if (drop) dropped.ref().tell(message);
+                return drop ? List.of() : List.of(message);
             });
             var metadata = fixture.write(100);
             fixture.begin();
-            fixture.finished.expectNoMessage(Duration.ofMillis(100));
+            dropped.receiveMessage();
             fixture.restartReceiver();
             held.set(false);
             assertFalse(fixture.awaitFinished().delivered());
