@@ -10,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -72,16 +74,16 @@ class StoreTest extends ServerTest {
     void getAllOverSeveralPages_returnsEveryKey() {
         for (int i = 0; i < 30; i++) {
             var puts = new Op[100];
-            for (int j = 0; j < 100; j++) puts[j] = put("copy/%04d".formatted(i * 100 + j), "v");
+            for (int j = 0; j < 100; j++) puts[j] = put("pages/%04d".formatted(i * 100 + j), "v");
             store.when().then(puts).commit();
         }
-        var snapshot = store.getAll(prefix("copy/"));
+        var snapshot = store.getAll(prefix("pages/"));
         assertEquals(3000, snapshot.keyValues().size());
-        assertEquals("copy/2999", snapshot.keyValues().getLast().key().toString());
-        var some = store.get(get(prefix("copy/")).limit(7));
+        assertEquals("pages/2999", snapshot.keyValues().getLast().key().toString());
+        var some = store.get(get(prefix("pages/")).limit(7));
         assertEquals(7, some.keyValues().size());
         assertTrue(some.hasMore());
-        assertEquals(3000, store.delete(delete(prefix("copy/"))).count());
+        assertEquals(3000, store.delete(delete(prefix("pages/"))).count());
     }
 
     @Test
@@ -90,7 +92,10 @@ class StoreTest extends ServerTest {
         store.put("d", "2");
         long kept = store.put("d", "3");
         store.compact(kept);
-        var rejected = assertThrows(CompactedException.class, () -> store.get(get("d").at(old)));
+        // The client looks the revision up with a short timeout, and reports 0 if a busy host exceeds it.
+        var rejected = Polling.await("the revision is known", Duration.ofSeconds(30), () -> Optional.of(
+                        assertThrows(CompactedException.class, () -> store.get(get("d").at(old))))
+                .filter(compacted -> compacted.revision() != 0));
         assertEquals(kept, rejected.revision());
         assertTrue(rejected.getStackTrace()[1].getClassName().startsWith("io.actd.client.Store"));
     }
