@@ -1,11 +1,16 @@
 package io.actd.bench;
 
+import io.actd.bench.ServerUnderTest.Security;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -33,14 +38,16 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--members", description = "members of each cluster (default: ${DEFAULT-VALUE})")
     private int members = 1;
 
-    @Option(names = "--seconds", description = "per workload, server and round (default: ${DEFAULT-VALUE})")
-    private int seconds = 6;
+    @Option(names = "--seconds", description = "per workload, server and round (default: 6; with --kubernetes 2)")
+    private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(names = "--rounds", description = "rounds of each workload (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--warm-up", description = "seconds of warm-up load (default: ${DEFAULT-VALUE})")
-    private int warmUpSeconds = 20;
+    @Option(
+            names = "--warm-up",
+            description = "seconds of warm-up load per server (default: 20; with --kubernetes 5, before each workload)")
+    private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
     private Pattern only = Pattern.compile(".*");
@@ -57,6 +64,12 @@ public final class Bench implements Callable<Integer> {
             names = "--flag",
             description = "an additional flag for actd; with --etcd bin/actd the table shows what it costs")
     private List<String> flags = List.of();
+
+    @Option(
+            names = "--kubernetes",
+            description =
+                    "measure the load of a Kubernetes API server instead, with etcd's Go client (needs Go); several members use mutual TLS. Without --only, rewrites the section for 1 or 3 members in testing/bench/RESULTS.md, and its chart")
+    private boolean kubernetes;
 
     @Option(
             names = "--tasks",
@@ -96,25 +109,30 @@ public final class Bench implements Callable<Integer> {
         System.exit(new CommandLine(new Bench()).execute(args));
     }
 
-    /** The medians of one workload on both servers. */
-    private record Row(String workload, Sample ours, Sample theirs) {}
-
     @Override
     public Integer call() throws Exception {
         var workDir = Files.createTempDirectory("actd-bench");
+        int seconds = secondsOption.orElse(kubernetes ? 2 : 6);
+        int warmUpSeconds = warmUpOption.orElse(kubernetes ? 5 : 20);
         var actdFlags = new ArrayList<>(flags);
         if (growth) actdFlags.add("--max-connections-per-address=0");
         ServerUnderTest.Starter startActd =
-                size -> ServerUnderTest.start("actd", actd, size, 23790, tls, actdFlags, workDir);
+                size -> ServerUnderTest.start("actd", actd, size, 23790, security(), actdFlags, workDir);
         ServerUnderTest.Starter startEtcd =
-                size -> ServerUnderTest.start("etcd", etcd, size, 23890, tls, List.of(), workDir);
+                size -> ServerUnderTest.start("etcd", etcd, size, 23890, security(), List.of(), workDir);
         if (tasks) new TaskBenchmark().compare(List.of(startActd, startEtcd), only, rounds, out);
         if (growth)
             new ScalingBenchmark(seconds, warmUpSeconds)
                     .compare(startActd, startEtcd, only, Path.of("testing/bench/growth.svg"), out);
         if (tasks || growth) return 0;
+        if (kubernetes) KubernetesBenchmark.buildGenerator();
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {
+            if (kubernetes) {
+                var benchmark = new KubernetesBenchmark(workDir, warmUpSeconds, seconds, rounds);
+                report(benchmark, benchmark.compare(ours, theirs, only));
+                return 0;
+            }
             if (auth != Auth.NONE) ours.enableAuth();
             if (auth == Auth.BOTH) theirs.enableAuth();
             if (clients) {
@@ -135,14 +153,20 @@ public final class Bench implements Callable<Integer> {
             var others = workloads.stream()
                     .filter(workload -> !workload.isReadOnly())
                     .toList();
-            var rows = new ArrayList<Row>();
+            var rows = new ArrayList<Comparison>();
             for (var phase : List.of(reads, others)) {
-                progress("warming up");
+                System.err.println("warming up");
                 for (var target : List.of(ours, theirs)) {
                     if (phase == others) Workloads.prepare(target);
                     for (var workload : phase) workload.run(target, Math.max(1, warmUpSeconds / workloads.size()));
                 }
-                for (var workload : phase) rows.add(compare(workload, ours, theirs));
+                for (var workload : phase) {
+                    rows.add(Comparison.measure(workload.name(), ours, theirs, rounds, target -> {
+                        target.findLeader();
+                        Workloads.settle(target);
+                        return workload.run(target, seconds);
+                    }));
+                }
             }
             print(rows);
             for (var target : List.of(ours, theirs)) {
@@ -152,33 +176,29 @@ public final class Bench implements Callable<Integer> {
         return 0;
     }
 
-    private Row compare(Workload workload, ServerUnderTest ours, ServerUnderTest theirs) throws Exception {
-        var our = new ArrayList<Sample>();
-        var their = new ArrayList<Sample>();
-        for (int round = 0; round < rounds; round++) {
-            // The servers alternate in going first, in case the host becomes slower or faster over time.
-            boolean oursFirst = round % 2 == 0;
-            for (boolean isOurs : new boolean[] {oursFirst, !oursFirst}) {
-                var target = isOurs ? ours : theirs;
-                target.findLeader();
-                Workloads.settle(target);
-                var sample = workload.run(target, seconds);
-                progress(String.format(
-                        Locale.ROOT,
-                        "%s: %s %.0f/s p50 %.0f us p99 %.0f us failed %d",
-                        workload.name(),
-                        target.name,
-                        sample.perSecond(),
-                        sample.p50Micros(),
-                        sample.p99Micros(),
-                        sample.failed()));
-                (isOurs ? our : their).add(sample);
-            }
-        }
-        return new Row(workload.name(), Sample.median(our), Sample.median(their));
+    private Security security() {
+        if (kubernetes && (tls || members > 1)) return Security.MUTUAL_TLS;
+        return tls ? Security.TLS : Security.NONE;
     }
 
-    private void print(List<Row> rows) {
+    private void report(KubernetesBenchmark benchmark, List<Comparison> rows) throws IOException {
+        var conditions = String.format(
+                Locale.ROOT,
+                "Measured on %s with %d cores, %s. Each server had %d s of warm-up for each workload; medians of %d rounds of %d s.%s",
+                LocalDate.now(ZoneOffset.UTC),
+                Runtime.getRuntime().availableProcessors(),
+                security() == Security.NONE ? "without TLS" : "with mutual TLS",
+                benchmark.warmUpSeconds(),
+                benchmark.rounds(),
+                benchmark.seconds(),
+                flags.isEmpty() ? "" : " actd ran with `" + String.join(" ", flags) + "`.");
+        var report = new KubernetesReport(members, conditions, rows);
+        out.println(conditions + "\n\n" + report.table());
+        if (rows.size() == KubernetesBenchmark.LOADS.size() && (members == 1 || members == 3))
+            report.write(Path.of(""));
+    }
+
+    private void print(List<Comparison> rows) {
         out.println("| workload | actd /s | etcd /s | **ratio** | p50 µs actd / etcd | p99 µs actd / etcd"
                 + " | server CPU µs/op actd / etcd | RSS MiB actd / etcd | failed |");
         out.println("|---|--:|--:|--:|--:|--:|--:|--:|--:|");
@@ -203,9 +223,5 @@ public final class Bench implements Callable<Integer> {
                     a.failed(),
                     e.failed());
         }
-    }
-
-    private static void progress(String line) {
-        System.err.println(line);
     }
 }

@@ -1,8 +1,8 @@
 package io.actd.bench;
 
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The results of one workload on one server.
@@ -23,13 +23,20 @@ record Sample(
         double cpuMicrosPerOp,
         long residentMib,
         long failed) {
-    /** The sample with the median throughput. */
+    /** The median of each figure, and the sum of the failures. */
     static Sample median(List<Sample> samples) {
-        return samples.stream()
-                .sorted(Comparator.comparingDouble(Sample::perSecond))
-                .skip(samples.size() / 2)
-                .findFirst()
-                .orElseThrow();
+        return new Sample(
+                median(samples, Sample::perSecond),
+                median(samples, Sample::p50Micros),
+                median(samples, Sample::p99Micros),
+                median(samples, Sample::maxMicros),
+                median(samples, Sample::cpuMicrosPerOp),
+                (long) median(samples, Sample::residentMib),
+                samples.stream().mapToLong(Sample::failed).sum());
+    }
+
+    private static double median(List<Sample> samples, ToDoubleFunction<Sample> figure) {
+        return samples.stream().mapToDouble(figure).sorted().toArray()[samples.size() / 2];
     }
 
     /** Makes a sample from the latencies measured in {@code seconds}, in microseconds. Sorts the array. */

@@ -28,6 +28,7 @@ final class ServerUnderTest implements AutoCloseable {
 
     final String name;
     final boolean tls;
+    private final Security security;
     private final List<Integer> clientPorts;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
@@ -36,9 +37,10 @@ final class ServerUnderTest implements AutoCloseable {
     private boolean hasUsers;
     private String token = "";
 
-    private ServerUnderTest(String name, boolean tls, List<Integer> clientPorts, Path dataDir) {
+    private ServerUnderTest(String name, Security security, List<Integer> clientPorts, Path dataDir) {
         this.name = name;
-        this.tls = tls;
+        this.tls = security != Security.NONE;
+        this.security = security;
         this.clientPorts = clientPorts;
         this.dataDir = dataDir;
     }
@@ -46,25 +48,35 @@ final class ServerUnderTest implements AutoCloseable {
     /**
      * Starts this many members with {@code command} and etcd's flags, and waits until all serve.
      *
-     * @param tls whether clients use TLS; {@code openssl} makes the certificate
      * @param flags additional flags
      */
     static ServerUnderTest start(
-            String name, String command, int members, int firstPort, boolean tls, List<String> flags, Path workDir)
+            String name,
+            String command,
+            int members,
+            int firstPort,
+            Security security,
+            List<String> flags,
+            Path workDir)
             throws IOException, InterruptedException {
         var clientPorts =
                 IntStream.range(0, members).mapToObj(i -> firstPort + 2 * i).toList();
-        var target = new ServerUnderTest(name, tls, clientPorts, Files.createTempDirectory(workDir, name));
+        var target = new ServerUnderTest(name, security, clientPorts, Files.createTempDirectory(workDir, name));
         var cluster = clientPorts.stream()
-                .map(port -> name + port + "=" + peerUrl(port))
+                .map(port -> name + port + "=" + target.peerUrl(port))
                 .collect(Collectors.joining(","));
         var launches = new ArrayList<Runnable>();
         for (int port : clientPorts) {
             var member = MemberFlags.of(
-                    name + port, target.dataDir.resolve("data" + port), target.url(port), peerUrl(port), cluster);
+                    name + port,
+                    target.dataDir.resolve("data" + port),
+                    target.url(port),
+                    target.peerUrl(port),
+                    cluster);
             var line = new ArrayList<>(List.of(command, "--quota-backend-bytes=8000000000", "--log-level=error"));
             line.addAll(MemberFlags.arguments(member));
-            if (tls) line.addAll(certificate(workDir));
+            if (security == Security.TLS) line.addAll(Certificates.selfSigned(workDir));
+            if (security == Security.MUTUAL_TLS) line.addAll(Certificates.mutual(workDir));
             line.addAll(flags);
             launches.add(() ->
                     target.processes.add(new ExternalMember(line, Map.of(), workDir.resolve(name + port + ".log"))));
@@ -93,7 +105,7 @@ final class ServerUnderTest implements AutoCloseable {
         }
         startMillis = (System.nanoTime() - startNanos) / 1e6;
         for (int i = 1; i < processes.size(); i++) awaitPort(i);
-        findLeader();
+        if (security != Security.MUTUAL_TLS) findLeader();
     }
 
     /** Stops all members, and starts them with their data. */
@@ -112,25 +124,8 @@ final class ServerUnderTest implements AutoCloseable {
         return Files.createTempDirectory(dataDir, "load");
     }
 
-    /** The flags for a certificate. The client cannot use the certificates that etcd makes with {@code --auto-tls}. */
-    private static List<String> certificate(Path workDir) throws IOException, InterruptedException {
-        var key = workDir.resolve("key.pem");
-        var certificate = workDir.resolve("certificate.pem");
-        if (!Files.exists(certificate)) {
-            var command =
-                    "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 9 -subj /CN=bench"
-                            + " -addext subjectAltName=IP:127.0.0.1 -keyout " + key + " -out " + certificate;
-            var made = new ProcessBuilder(command.split(" "))
-                    .redirectErrorStream(true)
-                    .redirectOutput(workDir.resolve("openssl.log").toFile())
-                    .start();
-            if (made.waitFor() != 0) throw new IOException("openssl failed, see " + workDir.resolve("openssl.log"));
-        }
-        return List.of("--cert-file=" + certificate, "--key-file=" + key);
-    }
-
-    private static String peerUrl(int clientPort) {
-        return "http://127.0.0.1:" + (clientPort + 1);
+    private String peerUrl(int clientPort) {
+        return (security == Security.MUTUAL_TLS ? "https" : "http") + "://127.0.0.1:" + (clientPort + 1);
     }
 
     String url(int clientPort) {
@@ -214,6 +209,15 @@ final class ServerUnderTest implements AutoCloseable {
         ServerUnderTest start(int members) throws IOException, InterruptedException;
     }
 
+    /** Which connections use TLS. */
+    enum Security {
+        NONE,
+        /** Those of clients, which have no certificate. */
+        TLS,
+        /** Those of clients and peers, with certificates on both sides. {@link BenchClient} cannot connect. */
+        MUTUAL_TLS
+    }
+
     /** The members that a workload uses. */
     enum Members {
         LEADER,
@@ -239,6 +243,15 @@ final class ServerUnderTest implements AutoCloseable {
             all += (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / 100.0;
         }
         return all;
+    }
+
+    /** Waits until the members together use at most a fifth of a core, or for five seconds. */
+    void awaitIdle() {
+        for (int attempt = 0; attempt < 50; attempt++) {
+            double before = cpuSeconds();
+            pause(100);
+            if (cpuSeconds() - before < 0.025) return; // the clock ticks every 0.01 s
+        }
     }
 
     /** The resident memory of the largest member in MiB. */

@@ -1,0 +1,129 @@
+// Command kubernetes-load sends the requests of a Kubernetes API server through etcd's Go client. KubernetesBenchmark
+// runs it, and measures the server meanwhile.
+//
+// It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
+// a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
+package main
+
+import (
+	"bufio"
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"go.etcd.io/etcd/client/pkg/v3/transport"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+)
+
+// How long operations in flight may take to complete after the end of a run.
+const gracePeriod = 2 * time.Minute
+
+// A run is one execution of a workload.
+type run struct {
+	ctx      context.Context
+	clients  []*clientv3.Client
+	duration time.Duration
+	start    time.Time
+	tasks    sync.WaitGroup
+
+	mutex     sync.Mutex
+	latencies []time.Duration
+	failures  int
+}
+
+func main() {
+	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
+	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
+	name := flag.String("workload", "prepare", "prepare, list, stream, watch, consistent-read, update or create")
+	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
+	seconds := flag.Int("seconds", 3, "for how long new operations are started")
+	flag.Parse()
+	workload := workloads[*name]
+	if workload == nil {
+		log.Fatalf("unknown workload %q", *name)
+	}
+
+	r := &run{duration: time.Duration(*seconds) * time.Second}
+	ctx, cancel := context.WithTimeout(context.Background(), r.duration+gracePeriod)
+	defer cancel()
+	r.ctx = ctx
+	urls := strings.Split(*endpoints, ",")
+	for i := range *clients {
+		r.clients = append(r.clients, connect(ctx, urls[i%len(urls)], *pki))
+	}
+	workload(r)
+	r.tasks.Wait()
+
+	fmt.Println(time.Since(r.start).Seconds(), r.failures)
+	out := bufio.NewWriter(os.Stdout)
+	for _, latency := range r.latencies {
+		fmt.Fprintln(out, latency.Microseconds())
+	}
+	check(out.Flush())
+}
+
+// connect returns a client when its member serves linearizable reads.
+func connect(ctx context.Context, url, pki string) *clientv3.Client {
+	config := clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()}
+	var err error
+	if pki != "" {
+		config.TLS, err = transport.TLSInfo{
+			TrustedCAFile: filepath.Join(pki, "ca.crt"),
+			CertFile:      filepath.Join(pki, "client.crt"),
+			KeyFile:       filepath.Join(pki, "client.key"),
+		}.ClientConfig()
+		check(err)
+	}
+	client, err := clientv3.New(config)
+	check(err)
+	_, err = client.Get(ctx, "health")
+	check(err)
+	return client
+}
+
+// begin ends the setup of a workload, which is not measured.
+func (r *run) begin() {
+	fmt.Println("ready")
+	_, err := io.ReadAll(os.Stdin)
+	check(err)
+	r.start = time.Now()
+}
+
+// repeat calls the operation in a closed loop for each client. Operations in flight at the end complete and count, so
+// that all CPU time of the server belongs to a counted operation.
+func (r *run) repeat(operation func(client int) error) {
+	for client := range r.clients {
+		r.tasks.Go(func() {
+			for time.Since(r.start) < r.duration {
+				start := time.Now()
+				r.record(start, operation(client))
+			}
+		})
+	}
+}
+
+// record counts an operation that ends now.
+func (r *run) record(start time.Time, err error) {
+	latency := time.Since(start)
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if err == nil {
+		r.latencies = append(r.latencies, latency)
+	} else if r.failures++; r.failures == 1 {
+		log.Print(err)
+	}
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
