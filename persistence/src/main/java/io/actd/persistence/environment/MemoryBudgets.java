@@ -52,7 +52,7 @@ public final class MemoryBudgets {
         WATCHES(6, 256),
         /** Open watch streams, their watches, and the requests that will create watches. */
         WATCHERS(10, 1024),
-        /** Recently read key-values. */
+        /** Recently written or read key-values, outside the heap. */
         CACHE(3, 64),
         /** Simple tokens of authenticated users. */
         TOKENS(1, 10),

@@ -1,157 +1,92 @@
 package io.actd.persistence.mvcc;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.protocol.mvcc.KeyValue;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Fetches key-values by revision: from a cache of recent reads, then from the write buffer, then from the backend.
- * Records are immutable, so the cache is never stale. Thread-safe.
- */
+/** Fetches records by revision: from the cache, then from the write buffer, then from the backend. Thread-safe. */
 final class KeyValueReader {
-    /** The revision of a record. */
-    private record CacheKey(long main, int sub) {
-        @Override
-        public int hashCode() {
-            return Long.hashCode(main * 31 + sub);
-        }
-    }
 
-    /** A record that is not cached, with its position in the result. */
-    private record Miss(long main, int sub, int position) implements Comparable<Miss> {
-        @Override
-        public int compareTo(Miss other) {
-            int byMain = Long.compare(main, other.main);
-            return byMain != 0 ? byMain : Integer.compare(sub, other.sub);
-        }
-    }
+    /** A record that is not cached, with its position in the selection. */
+    private record Miss(long main, int sub, int position) {}
 
-    /** Receives the results of a read, by position. */
-    private interface ResultSink {
-        void onCacheHit(int position, KeyValue kv);
-
-        void onCacheMiss(Miss miss, byte[] record);
-    }
-
-    private static final int OVERHEAD_BYTES = 200;
+    private static final Comparator<Miss> STORAGE_ORDER =
+            Comparator.comparingLong(Miss::main).thenComparingInt(Miss::sub);
     // Up to this many cache misses, point lookups are cheaper than a scan.
     private static final int MAX_POINT_LOOKUPS = 4;
     // A seek costs about as much as skipping this many records.
     private static final int STEPS_BEFORE_SEEK = 8;
 
     private final BufferedBackend backend;
-    private final Cache<CacheKey, KeyValue> cache;
-    private final long cacheableBytesPerRead;
+    private final RecordCache cache;
 
-    KeyValueReader(BufferedBackend backend, long cacheBytes) {
+    KeyValueReader(BufferedBackend backend, RecordCache cache) {
         this.backend = backend;
-        this.cacheableBytesPerRead = cacheBytes / 8;
-        // Maintenance runs on the caller's thread, because the store starts no threads.
-        this.cache = Caffeine.newBuilder()
-                .maximumWeight(cacheBytes)
-                .weigher((CacheKey cacheKey, KeyValue kv) -> weight(kv))
-                .executor(Runnable::run)
-                .build();
+        this.cache = cache;
     }
 
-    long cachedBytes() {
-        return cache.policy().eviction().orElseThrow().weightedSize().orElseThrow();
-    }
-
-    private static int weight(KeyValue kv) {
-        return kv.getKey().size() + kv.getValue().size() + OVERHEAD_BYTES;
-    }
-
-    /** Returns null if the record does not exist, because it was compacted. */
+    /** Returns the selected key-values in order, or null if a record does not exist, because it was compacted. */
     @Nullable
-    KeyValue get(long main, int sub) {
-        var cacheKey = new CacheKey(main, sub);
-        var cached = cache.getIfPresent(cacheKey);
-        if (cached != null) return cached;
-        var record = backend.get(Bucket.KEY, RevisionKeys.put(main, sub));
-        if (record == null) return null;
-        var kv = KeyValueDecoder.parse(record);
-        cache.put(cacheKey, kv);
-        return kv;
-    }
-
-    /**
-     * Returns the selected key-values in order, or null if a record is missing.
-     *
-     * @param bypassCache true if they are unlikely to be read again, so that they are not added to the cache
-     */
-    @Nullable
-    List<KeyValue> getAll(RangeSelection selection, boolean bypassCache) {
+    List<KeyValue> getAll(RangeSelection selection) {
         var keyValues = new KeyValue[selection.size()];
-        boolean complete = find(selection, new ResultSink() {
-            private long cacheable = bypassCache ? 0 : cacheableBytesPerRead;
-
-            @Override
-            public void onCacheHit(int position, KeyValue kv) {
-                keyValues[position] = kv;
-            }
-
-            @Override
-            public void onCacheMiss(Miss miss, byte[] record) {
-                var kv = KeyValueDecoder.parse(record);
-                keyValues[miss.position] = kv;
-                cacheable -= weight(kv);
-                // A large read must not evict everything else.
-                if (cacheable >= 0) cache.put(new CacheKey(miss.main, miss.sub), kv);
-            }
-        });
+        var misses = new ArrayList<Miss>(0);
+        for (int i = 0; i < keyValues.length; i++) {
+            var record = new byte[selection.recordBytes(i)];
+            if (copyIfCached(selection, i, record, 0, misses)) keyValues[i] = KeyValueDecoder.parse(record);
+        }
+        boolean complete = fetch(misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
         return complete ? Collections.unmodifiableList(Arrays.asList(keyValues)) : null;
     }
 
-    /**
-     * Returns the selected key-values as encoded {@link KeyValue}s, or null if a record is missing. Adds nothing to the
-     * cache, which a long read would flush.
-     */
-    byte @Nullable [][] getEncoded(RangeSelection selection) {
-        var records = new byte[selection.size()][];
-        boolean complete = find(selection, new ResultSink() {
-            @Override
-            public void onCacheHit(int position, KeyValue kv) {
-                records[position] = kv.toByteArray();
-            }
-
-            @Override
-            public void onCacheMiss(Miss miss, byte[] record) {
-                records[miss.position] = record;
-            }
-        });
-        return complete ? records : null;
-    }
-
-    private boolean find(RangeSelection selection, ResultSink sink) {
-        var misses = new ArrayList<Miss>();
-        for (int i = 0; i < selection.size(); i++) {
-            var cached = cache.getIfPresent(new CacheKey(selection.main(i), selection.sub(i)));
-            if (cached != null) sink.onCacheHit(i, cached);
-            else misses.add(new Miss(selection.main(i), selection.sub(i), i));
+    /** Like {@link #getAll}, but returns the key-values as the protobuf field with this number, without decoding them. */
+    byte @Nullable [] getEncoded(RangeSelection selection, int field) {
+        int bytes = 0;
+        for (int i = 0; i < selection.size(); i++)
+            bytes += CodedOutputStream.computeUInt32Size(field, selection.recordBytes(i)) + selection.recordBytes(i);
+        var encoded = ByteBuffer.allocate(bytes);
+        var offsets = new int[selection.size()];
+        var misses = new ArrayList<Miss>(0);
+        for (int i = 0; i < offsets.length; i++) {
+            KeyHistory.putVarint(encoded, (long) field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            KeyHistory.putVarint(encoded, selection.recordBytes(i));
+            offsets[i] = encoded.position();
+            copyIfCached(selection, i, encoded.array(), offsets[i], misses);
+            encoded.position(offsets[i] + selection.recordBytes(i));
         }
-        return misses.size() <= MAX_POINT_LOOKUPS ? fetchEach(misses, sink) : fetchByScan(misses, sink);
+        return fetch(misses, (record, position) -> encoded.put(offsets[position], record)) ? encoded.array() : null;
     }
 
-    private boolean fetchEach(List<Miss> misses, ResultSink sink) {
+    private boolean copyIfCached(RangeSelection selection, int at, byte[] target, int offset, List<Miss> misses) {
+        boolean cached = cache.copyTo(selection.main(at), selection.sub(at), target, offset, selection.recordBytes(at));
+        if (!cached) misses.add(new Miss(selection.main(at), selection.sub(at), at));
+        return cached;
+    }
+
+    /** Passes each record with its position to {@code sink}, and caches it. Returns false if one does not exist. */
+    private boolean fetch(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
+        if (misses.size() > MAX_POINT_LOOKUPS) return fetchByScan(misses, sink);
         for (var miss : misses) {
             var record = backend.get(Bucket.KEY, RevisionKeys.put(miss.main, miss.sub));
             if (record == null) return false;
-            sink.onCacheMiss(miss, record);
+            cache.put(miss.main, miss.sub, record);
+            sink.accept(record, miss.position);
         }
         return true;
     }
 
     // Makes one pass over the records in storage order, and steps over small gaps instead of seeking.
-    private boolean fetchByScan(List<Miss> misses, ResultSink sink) {
-        Collections.sort(misses);
+    private boolean fetchByScan(List<Miss> misses, ObjIntConsumer<byte[]> sink) {
+        misses.sort(STORAGE_ORDER);
         var first = misses.getFirst();
         var last = misses.getLast();
         try (var records =
@@ -168,7 +103,8 @@ final class KeyValueReader {
                     onRecord = records.next();
                 }
                 if (!onRecord || !Arrays.equals(records.key(), key)) return false;
-                sink.onCacheMiss(miss, records.value());
+                cache.put(miss.main, miss.sub, records.value());
+                sink.accept(records.value(), miss.position);
             }
         }
         return true;

@@ -69,6 +69,7 @@ public final class MvccStore {
     private final BufferedBackend backend;
     private final Environment environment;
     private final KeyIndex index;
+    private final RecordCache cache;
     private final KeyValueReader keyValueReader;
     private final RangeReader reader;
     private final CompactionQueue compactions;
@@ -96,7 +97,8 @@ public final class MvccStore {
         this.backend = backend;
         this.environment = environment;
         this.index = loaded.index();
-        this.keyValueReader = new KeyValueReader(backend, cacheBytes);
+        this.cache = new RecordCache(cacheBytes);
+        this.keyValueReader = new KeyValueReader(backend, cache);
         this.reader = new RangeReader(index, keyValueReader);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
@@ -152,9 +154,9 @@ public final class MvccStore {
         return index.heapBytes();
     }
 
-    /** Returns the heap used by cached key-values, in bytes. */
+    /** Returns the memory outside the heap that cached key-values use, in bytes. */
     public long cacheBytes() {
-        return keyValueReader.cachedBytes();
+        return cache.allocatedBytes();
     }
 
     /** Returns the counters of reads and writes since the store was loaded. */
@@ -284,11 +286,18 @@ public final class MvccStore {
         return result.kvs().isEmpty() ? null : result.kvs().getFirst();
     }
 
+    /** Returns the mod revision of a key as of a revision, or 0 if the key is absent. Reads only the index, and is not validated. */
+    public long modRevisionAt(ByteString key, long atRevision) {
+        var history = index.get(key.toByteArray());
+        int at = history == null ? -1 : history.find(atRevision);
+        return history == null || at < 0 || history.isTombstone(at) ? 0 : history.main(at);
+    }
+
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the previous write has not been committed");
         writing = true;
-        return new StoreWriteTxn(this, index, reader, backend);
+        return new StoreWriteTxn(this, index, reader, backend, cache);
     }
 
     void finish(long newRevision, long addedKeys, long addedRecords, long addedBytes) {

@@ -3,7 +3,6 @@ package io.actd.persistence.mvcc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.actd.protocol.mvcc.KeyValue;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +21,10 @@ public final class PagedRange {
      * @param maxRecordBytes the length of the largest one
      */
     public record Size(long keyValues, long fieldBytes, int maxRecordBytes) {}
+
+    /** This many key-values, encoded as a repeated protobuf field. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record EncodedPage(int keyValues, byte[] bytes) {}
 
     private final ReadTxn txn;
     private final KeyRange range;
@@ -62,20 +65,29 @@ public final class PagedRange {
         return new Size(found, bytes, maxRecordBytes);
     }
 
-    /** Like {@link #nextEncoded}, but decodes the key-values and does not limit their number. */
+    /**
+     * Returns the next page of key-values, which ends with the one that reaches {@code maxBytes}. Returns an empty list at the end of
+     * the range. Blocking I/O.
+     */
     public List<KeyValue> next(long maxBytes) {
-        return nextEncoded(Long.MAX_VALUE, maxBytes).stream()
-                .map(KeyValueDecoder::parse)
-                .toList();
+        return validated(txn.keyValueReader().getAll(select(Long.MAX_VALUE, maxBytes)));
     }
 
-    /**
-     * Returns the next page of encoded {@link KeyValue}s, which ends with the one that reaches {@code maxRecords} or
-     * {@code maxBytes}. Returns an empty list at the end of the range. Blocking I/O.
-     */
-    public List<byte[]> nextEncoded(long maxRecords, long maxBytes) {
-        if (finished) return List.of();
+    /** Like {@link #next}, but returns at most {@code maxKeyValues}, as the protobuf field with this number. */
+    public EncodedPage nextEncoded(int field, long maxKeyValues, long maxBytes) {
+        var page = select(maxKeyValues, maxBytes);
+        return new EncodedPage(page.size(), validated(txn.keyValueReader().getEncoded(page, field)));
+    }
+
+    private <T> T validated(@Nullable T page) {
+        txn.validate();
+        if (page == null) throw MvccStore.missingRecord(revision.main());
+        return page;
+    }
+
+    private RangeSelection select(long maxRecords, long maxBytes) {
         var page = new RangeSelection();
+        if (finished) return page;
         long bytes = 0;
         var index = txn.index();
         var keys = cursor(
@@ -85,7 +97,7 @@ public final class PagedRange {
             var history = keys.history();
             int at = revision.liveIn(history);
             if (at < 0) continue;
-            page.add(history.main(at), history.sub(at));
+            page.add(history, at);
             bytes += history.recordBytes(at);
             if (page.size() >= maxRecords || bytes >= maxBytes) {
                 lastKey = ByteString.copyFrom(keys.key());
@@ -93,10 +105,7 @@ public final class PagedRange {
                 break;
             }
         }
-        var records = page.size() == 0 ? new byte[0][] : txn.keyValueReader().getEncoded(page);
-        txn.validate();
-        if (records == null) throw MvccStore.missingRecord(revision.main());
-        return Arrays.asList(records);
+        return page;
     }
 
     private KeySlice.Cursor cursor(KeySlice slice) {

@@ -1,13 +1,11 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads key-values at one revision: looks up their revisions in the index, then fetches the records. Thread-safe. */
 final class RangeReader {
-    private static final int MIN_PAGE_KEYS = 100;
 
     private final KeyIndex index;
     private final KeyValueReader keyValueReader;
@@ -36,8 +34,10 @@ final class RangeReader {
             return new RangeResult(null, storeRevision, 0, List.of());
         }
         if (limit < 0) return new RangeResult(null, storeRevision, 1, List.of());
-        var kv = keyValueReader.get(history.main(at), history.sub(at));
-        return kv == null ? null : new RangeResult(null, storeRevision, 1, List.of(kv));
+        var selection = new RangeSelection();
+        selection.add(history, at);
+        var kvs = keyValueReader.getAll(selection);
+        return kvs == null ? null : new RangeResult(null, storeRevision, 1, kvs);
     }
 
     private @Nullable RangeResult readMany(KeyRange range, long revision, long limit, long storeRevision) {
@@ -47,11 +47,10 @@ final class RangeReader {
         for (var keys = slice.ascending(); selection.size() < max && keys.next(); ) {
             var history = keys.history();
             int at = history.find(revision);
-            if (at >= 0 && !history.isTombstone(at)) selection.add(history.main(at), history.sub(at));
+            if (at >= 0 && !history.isTombstone(at)) selection.add(history, at);
         }
         long count = selection.size() < max ? selection.size() : slice.count(revision);
-        boolean paginated = selection.size() >= MIN_PAGE_KEYS && count > selection.size();
-        var kvs = selection.size() == 0 ? List.<KeyValue>of() : keyValueReader.getAll(selection, paginated);
+        var kvs = keyValueReader.getAll(selection);
         return kvs == null ? null : new RangeResult(null, storeRevision, count, kvs);
     }
 }

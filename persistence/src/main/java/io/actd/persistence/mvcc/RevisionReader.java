@@ -140,9 +140,9 @@ public final class RevisionReader implements AutoCloseable {
         var selection = new RangeSelection();
         for (var change : changes) {
             var previous = previous(change.event());
-            if (previous != null) selection.add(previous.main(), previous.sub());
+            if (previous != null) selection.add(previous.main(), previous.sub(), previous.bytes());
         }
-        var keyValues = source.keyValueReader().getAll(selection, true);
+        var keyValues = source.keyValueReader().getAll(selection);
         validate();
         if (keyValues == null) throw MvccStore.missingRecord(oldestRevision);
         var previous = keyValues.iterator();

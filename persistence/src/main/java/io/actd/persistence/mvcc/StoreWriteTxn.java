@@ -29,6 +29,7 @@ final class StoreWriteTxn implements WriteTxn {
     private final KeyIndex index;
     private final RangeReader reader;
     private final BufferedBackend backend;
+    private final RecordCache cache;
     private final long beginRevision;
     private final long main;
     private List<Event> events = new ArrayList<>(2);
@@ -42,11 +43,12 @@ final class StoreWriteTxn implements WriteTxn {
     private long bufferedBytes;
     private boolean committed;
 
-    StoreWriteTxn(MvccStore store, KeyIndex index, RangeReader reader, BufferedBackend backend) {
+    StoreWriteTxn(MvccStore store, KeyIndex index, RangeReader reader, BufferedBackend backend, RecordCache cache) {
         this.store = store;
         this.index = index;
         this.reader = reader;
         this.backend = backend;
+        this.cache = cache;
         this.beginRevision = store.revision();
         this.main = beginRevision + 1;
     }
@@ -101,7 +103,9 @@ final class StoreWriteTxn implements WriteTxn {
                 .setValue(value)
                 .setLease(lease)
                 .build();
-        add(RevisionKeys.put(main, sub), kv.toByteArray(), Event.EventType.PUT, kv);
+        var record = kv.toByteArray();
+        cache.put(main, sub, record);
+        add(RevisionKeys.put(main, sub), record, Event.EventType.PUT, kv);
         return kv;
     }
 

@@ -17,6 +17,13 @@ final class CompareEvaluator {
     }
 
     private static boolean holds(TxnReadView view, Compare compare) {
+        if (compare.getRangeEnd().isEmpty() && compare.getTarget() == Compare.CompareTarget.MOD) {
+            return holds(
+                    compare,
+                    KeyValue.newBuilder()
+                            .setModRevision(view.modRevision(compare.getKey()))
+                            .build());
+        }
         if (compare.getRangeEnd().isEmpty()) {
             var kv = view.get(compare.getKey());
             return kv == null ? holdsForMissing(compare) : holds(compare, kv);

@@ -31,10 +31,11 @@ final class RangeScan {
     /**
      * A page of the result.
      *
-     * @param records encoded {@link KeyValue}s
+     * @param bytes the key-values as a repeated protobuf field
      * @param storedBytes the bytes read for them, including key-values that a filter dropped
      */
-    record Page(List<byte[]> records, long storedBytes) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Page(byte[] bytes, long storedBytes) {}
 
     private final RangeRequest request;
     private final long limit;
@@ -149,27 +150,38 @@ final class RangeScan {
         return remaining == 0;
     }
 
-    /** Returns the next key-values, up to the one that reaches {@code maxBytes}. */
-    Page next(long maxBytes) {
-        List<byte[]> records = new ArrayList<>();
+    /** Returns the next key-values, up to the one that reaches {@code maxBytes}, as the field with this number. */
+    Page next(int field, long maxBytes) {
+        if (sorted == null && remaining > 0 && isAsStored()) {
+            var page = pages.nextEncoded(field, remaining, maxBytes);
+            return advance(page.keyValues(), new Page(page.bytes(), page.bytes().length));
+        }
+        List<KeyValue> keyValues = new ArrayList<>();
         long bytes = 0;
         if (sorted != null) {
             while (bytes < maxBytes && sorted.hasNext()) {
-                records.add(sorted.next().toByteArray());
-                bytes += records.getLast().length;
+                keyValues.add(sorted.next());
+                bytes += keyValues.getLast().getSerializedSize();
             }
-        } else if (remaining > 0 && isAsStored()) {
-            records = pages.nextEncoded(remaining, maxBytes);
-            for (var record : records) bytes += record.length;
         } else if (remaining > 0) {
             var page = pages.next(maxBytes);
             for (var keyValue : page) bytes += keyValue.getSerializedSize();
             for (var keyValue : RangeAssembler.selected(request, page)) {
-                if (records.size() < remaining) records.add(keyValue.toByteArray());
+                if (keyValues.size() < remaining) keyValues.add(keyValue);
             }
         }
-        Invariant.check(bytes > 0 || remaining == 0, "range-is-as-long-as-measured", remaining, count);
-        remaining -= records.size();
-        return new Page(records, bytes);
+        int length = keyValues.stream()
+                .mapToInt(keyValue -> CodedOutputStream.computeMessageSize(field, keyValue))
+                .sum();
+        var encoded = ResponseReader.encode(length, out -> {
+            for (var keyValue : keyValues) out.writeMessage(field, keyValue);
+        });
+        return advance(keyValues.size(), new Page(encoded, bytes));
+    }
+
+    private Page advance(int keyValues, Page page) {
+        Invariant.check(page.storedBytes() > 0 || remaining == 0, "range-is-as-long-as-measured", remaining, count);
+        remaining -= keyValues;
+        return page;
     }
 }

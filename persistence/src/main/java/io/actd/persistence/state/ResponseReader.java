@@ -163,13 +163,13 @@ public final class ResponseReader implements AutoCloseable {
             long inner =
                     add((Message) op.getField(ResponseOp.getDescriptor().findFieldByNumber(field)), reads, segments);
             long outer = prefixBytes(field, inner) + inner;
-            var prefix = new byte[prefixBytes(TxnResponse.RESPONSES_FIELD_NUMBER, outer) + prefixBytes(field, inner)];
-            encode(prefix, out -> {
-                out.writeTag(TxnResponse.RESPONSES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt64NoTag(outer);
-                out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt64NoTag(inner);
-            });
+            var prefix =
+                    encode(prefixBytes(TxnResponse.RESPONSES_FIELD_NUMBER, outer) + prefixBytes(field, inner), out -> {
+                        out.writeTag(TxnResponse.RESPONSES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                        out.writeUInt64NoTag(outer);
+                        out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                        out.writeUInt64NoTag(inner);
+                    });
             segments.set(prefixAt, new Encoded(prefix));
             bytes += prefix.length + inner;
         }
@@ -186,40 +186,36 @@ public final class ResponseReader implements AutoCloseable {
     }
 
     private byte[] nextChunk(long maxBytes) {
-        var encoders = new ArrayList<Encoder>();
-        int length = 0;
+        var pieces = new ArrayList<byte[]>();
         // Counts stored bytes, so that a chunk also ends if a filter drops everything that is read.
         for (long read = 0; read < maxBytes && !remaining.isEmpty(); ) {
             switch (remaining.peek()) {
                 case Encoded(var bytes) -> {
-                    encoders.add(out -> out.writeRawBytes(bytes));
-                    length += bytes.length;
+                    pieces.add(bytes);
                     read += bytes.length;
                     remaining.remove();
                 }
                 case KeyValues(int field, var scan) -> {
-                    var page = scan.next(Math.min(CHUNK_BYTES, maxBytes - read));
-                    encoders.add(out -> {
-                        for (var record : page.records()) out.writeByteArray(field, record);
-                    });
-                    for (var record : page.records()) length += CodedOutputStream.computeByteArraySize(field, record);
+                    var page = scan.next(field, Math.min(CHUNK_BYTES, maxBytes - read));
+                    pieces.add(page.bytes());
                     read += page.storedBytes();
                     if (scan.isFinished()) remaining.remove();
                 }
             }
         }
-        var chunk = new byte[length];
-        encode(chunk, out -> {
-            for (var encoder : encoders) encoder.writeTo(out);
+        if (pieces.size() == 1) return pieces.getFirst();
+        return encode(pieces.stream().mapToInt(piece -> piece.length).sum(), out -> {
+            for (var piece : pieces) out.writeRawBytes(piece);
         });
-        return chunk;
     }
 
-    private interface Encoder {
+    interface Encoder {
         void writeTo(CodedOutputStream out) throws IOException;
     }
 
-    private static void encode(byte[] target, Encoder encoder) {
+    /** Returns what the encoder writes, which must be exactly {@code length} bytes. */
+    static byte[] encode(int length, Encoder encoder) {
+        var target = new byte[length];
         var out = CodedOutputStream.newInstance(target);
         try {
             encoder.writeTo(out);
@@ -227,6 +223,7 @@ public final class ResponseReader implements AutoCloseable {
             throw new IllegalStateException("a chunk is longer than its computed length", e);
         }
         out.checkNoSpaceLeft();
+        return target;
     }
 
     @Override

@@ -41,6 +41,12 @@ final class TxnReadView {
         return store.getAt(key, revision);
     }
 
+    /** The mod revision of a key, 0 if it is absent. Unlike {@link #get}, it never reads the disk. */
+    long modRevision(ByteString key) {
+        reads++;
+        return store.modRevisionAt(key, revision);
+    }
+
     /** Whether all key-values of the range match; {@code ifEmpty} if there are none. Holds one page at a time. */
     boolean allMatch(KeyRange range, Predicate<KeyValue> test, boolean ifEmpty) {
         reads++;

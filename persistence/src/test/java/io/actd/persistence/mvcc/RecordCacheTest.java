@@ -1,0 +1,74 @@
+package io.actd.persistence.mvcc;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class RecordCacheTest {
+
+    private static final int CAPACITY = 256 << 10;
+
+    private final RecordCache cache = new RecordCache(CAPACITY);
+
+    @Test
+    void moreRecordsThanCapacity_theNewestAreKeptAcrossSegments() {
+        for (long main = 1; main <= 1000; main++) cache.put(main, 0, record(main));
+
+        assertFalse(isCached(1));
+        for (long main = 980; main <= 1000; main++) assertTrue(isCached(main), "revision " + main);
+        assertEquals(CAPACITY, cache.allocatedBytes());
+    }
+
+    @Test
+    void otherSubRevision_isAMiss() {
+        cache.put(7, 1, record(7));
+
+        assertFalse(isCached(7));
+    }
+
+    @Test
+    void largeRecordOrNoCapacity_isNotCached() {
+        cache.put(1, 0, new byte[CAPACITY / 2]);
+        var none = new RecordCache(0);
+        none.put(1, 0, new byte[0]);
+
+        assertEquals(0, cache.allocatedBytes());
+        assertFalse(none.copyTo(1, 0, new byte[0], 0, 0));
+    }
+
+    @Test
+    void recordsOverwrittenDuringReads_noReadReturnsOtherBytes() {
+        var newest = new AtomicLong();
+        var writer = CompletableFuture.runAsync(() -> {
+            for (long main = 1; main <= 20_000; main++) {
+                cache.put(main, 0, record(main));
+                newest.set(main);
+            }
+        });
+        // About 50 records fit, so these are next to be overwritten.
+        for (int i = 0; !writer.isDone(); i++) isCached(newest.get() - 40 - i % 20);
+        writer.join();
+    }
+
+    /** Fails if the cache returns other bytes than were put. */
+    private boolean isCached(long main) {
+        var expected = record(main);
+        var actual = new byte[expected.length];
+        boolean cached = cache.copyTo(main, 0, actual, 0, actual.length);
+        if (cached) assertArrayEquals(expected, actual);
+        return cached;
+    }
+
+    private static byte[] record(long main) {
+        var random = new Random(main);
+        var record = new byte[random.nextInt(10_000)];
+        random.nextBytes(record);
+        return record;
+    }
+}
