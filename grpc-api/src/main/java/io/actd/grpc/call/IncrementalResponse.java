@@ -5,10 +5,8 @@ import java.lang.ref.Cleaner;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.BackpressureTimeoutException;
 import org.apache.pekko.stream.javadsl.Source;
@@ -52,20 +50,15 @@ public final class IncrementalResponse<T> {
      * @param open starts reading; like every blocking step, it runs on {@code reads}
      */
     public static <T> Source<T, NotUsed> of(Supplier<PartReader<T>> open, Executor reads) {
-        return Source.unfoldResourceAsync(
+        return PullSource.<IncrementalResponse<T>, T>of(
                         () -> CompletableFuture.supplyAsync(() -> new IncrementalResponse<>(open.get()), reads),
-                        (IncrementalResponse<T> response) -> CompletableFuture.supplyAsync(response::next, reads),
-                        IncrementalResponse::close)
+                        response -> CompletableFuture.supplyAsync(response::next, reads),
+                        response -> response.cleanable.clean())
                 .backpressureTimeout(STALL_TIMEOUT)
                 .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
     }
 
     private Optional<T> next() {
         return Optional.ofNullable(next.get());
-    }
-
-    private CompletionStage<Done> close() {
-        cleanable.clean();
-        return CompletableFuture.completedFuture(Done.getInstance());
     }
 }

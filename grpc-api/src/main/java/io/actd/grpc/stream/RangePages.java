@@ -20,6 +20,9 @@ final class RangePages {
     /** A chunk has about this fraction of the memory for responses, so that many streams can run at the same time. */
     private static final int CHUNKS_PER_SHARE = 128;
 
+    /** Larger chunks are slower, because their copies do not stay in the CPU's cache. */
+    private static final int CHUNK_BYTES = 128 << 10;
+
     private final StateMachine state;
     private final RangeRequest request;
     private final MemoryBudgets.Reservation memory;
@@ -36,7 +39,7 @@ final class RangePages {
         this.state = state;
         this.request = request;
         this.memory = share.reserve();
-        this.chunkBytes = Math.min(maxChunkBytes, share.limitBytes() / CHUNKS_PER_SHARE);
+        this.chunkBytes = Math.min(Math.min(maxChunkBytes, CHUNK_BYTES), share.limitBytes() / CHUNKS_PER_SHARE);
         this.from = request.getKey();
     }
 

@@ -2,6 +2,7 @@ package io.actd.grpc.stream;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.api.ReadApi;
+import io.actd.grpc.call.PullSource;
 import io.actd.grpc.call.RpcException;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.snapshot.BoltSnapshot;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -69,8 +69,8 @@ public final class SnapshotStreams {
         }
 
         /** A task may still be reading. */
-        private CompletionStage<Done> close(Executor reads) {
-            return CompletableFuture.runAsync(held::clean, reads).thenApply(closed -> Done.getInstance());
+        private void close(Executor reads) {
+            reads.execute(held::clean);
         }
     }
 
@@ -82,7 +82,7 @@ public final class SnapshotStreams {
      */
     public static Source<SnapshotResponse, NotUsed> of(ReadApi member, MemoryBudgets.Share memory) {
         var reads = member.blockingExecutor();
-        return Source.unfoldResourceAsync(
+        return PullSource.<SnapshotTransfer, List<SnapshotResponse>>of(
                         () -> {
                             var flushed = new CompletableFuture<Done>();
                             member.afterFlush(() -> flushed.complete(Done.getInstance()));

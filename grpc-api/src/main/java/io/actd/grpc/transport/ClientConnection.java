@@ -125,6 +125,12 @@ final class ClientConnection extends ChannelDuplexHandler {
         else context.fireUserEventTriggered(event);
     }
 
+    /** Acquires memory for an optimization, which gets at most a quarter of the limit for all connections. Thread-safe. */
+    boolean tryAcquireSpare(int bytes) {
+        var all = port.memory.of(MemoryBudgets.Budget.CONNECTIONS);
+        return all.usedBytes() + bytes <= all.limitBytes() / 4 && memory.tryAcquire(bytes);
+    }
+
     /** Backpressure for protocols without flow control. */
     void pauseReading(boolean pause) {
         paused = pause;

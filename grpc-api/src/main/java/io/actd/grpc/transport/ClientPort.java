@@ -4,6 +4,7 @@ import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -104,6 +105,8 @@ public final class ClientPort {
         var bootstrap = new ServerBootstrap()
                 .group(loops)
                 .option(ChannelOption.SO_BACKLOG, settings.backlog)
+                // The default allocator keeps allocating and zeroing memory for the chunks of large responses.
+                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .handler(new ConnectionLimit())
                 .childHandler(new ChannelInitializer<>() {
                     @Override

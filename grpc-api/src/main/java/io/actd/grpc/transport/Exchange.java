@@ -15,6 +15,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,8 +41,8 @@ import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * One request and its response, in any protocol. A streamed response is asked for its next chunk when the socket has taken the
- * previous one, so a client that does not read slows down the source.
+ * One request and its response, in any protocol. A streamed response is read only a little ahead of the socket, so a
+ * client that does not read slows down the source.
  */
 abstract class Exchange {
     private static final Logger log = LoggerFactory.getLogger(Exchange.class);
@@ -52,10 +53,18 @@ abstract class Exchange {
     /** The heap of the stream that reads a request or writes a response. */
     private static final int STREAM_BYTES = 6 << 10;
 
+    /** How much of a streamed response may wait for the socket while its source continues. */
+    private static final int MAX_WRITE_AHEAD_BYTES = 320 << 10;
+
+    private static final CompletionStage<Void> CONTINUE = CompletableFuture.completedFuture(null);
+
     final ClientConnection connection;
     final RequestBody body;
 
     private final PendingResponse.Closed closed = new PendingResponse.Closed();
+
+    /** Charged to the connection's memory. The only field that the thread of the stream uses. */
+    private final AtomicInteger writeAheadBytes = new AtomicInteger();
 
     /** Null once the handler has the request. */
     private @Nullable RequestHead head;
@@ -208,35 +217,50 @@ abstract class Exchange {
         }
     }
 
-    /** @param writer runs on the event loop */
-    final <T> void stream(Source<T, ?> chunks, Function<? super T, ChannelFuture> writer) {
+    /** @param writer its stage completes when the next chunk may follow */
+    final <T> void stream(Source<T, ?> chunks, Function<T, CompletionStage<Void>> writer) {
         var running = chunks.viaMat(KillSwitches.single(), Keep.right())
-                .toMat(Sink.<T>foreachAsync(1, chunk -> writeLater(() -> writer.apply(chunk))), Keep.both())
+                .toMat(Sink.<T>foreachAsync(1, writer::apply), Keep.both())
                 .run(connection.port.materializer);
         stream = running.first();
         running.second().whenCompleteAsync((done, failure) -> onStreamEnd(failure), connection::execute);
     }
 
-    private CompletionStage<Void> writeLater(Supplier<ChannelFuture> write) {
+    /** Runs {@code write} on the event loop, or {@code drop} if it is too late. The stage completes when that is over. */
+    final CompletionStage<Void> writeLater(Supplier<ChannelFuture> write, Runnable drop) {
         var written = new CompletableFuture<Void>();
+        Runnable skip = () -> {
+            drop.run();
+            written.complete(null);
+        };
         boolean open = connection.execute(() -> {
-            if (isClosed()) written.complete(null);
+            if (isClosed()) skip.run();
             else write.get().addListener(done -> written.complete(null));
             connection.flushSoon();
         });
-        if (!open) written.complete(null);
+        if (!open) skip.run();
         return written;
     }
 
-    private ChannelFuture writeChunk(org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart chunk) {
-        if (chunk instanceof HttpEntity.LastChunk last) setTrailers(Trailer.apply(last.trailer()));
+    private CompletionStage<Void> writeChunk(org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart chunk) {
+        if (chunk instanceof HttpEntity.LastChunk last)
+            connection.execute(() -> setTrailers(Trailer.apply(last.trailer())));
         return writeBytes(chunk.data());
     }
 
-    private ChannelFuture writeBytes(ByteString bytes) {
-        return bytes.isEmpty()
-                ? connection.channel.newSucceededFuture()
-                : countIfStalled(writeData(wrap(bytes)), bytes.length());
+    /** While memory is plentiful, the source continues without waiting for the socket, so that one system call writes many chunks. */
+    private CompletionStage<Void> writeBytes(ByteString bytes) {
+        int length = bytes.length();
+        if (length == 0) return CONTINUE;
+        var buffer = wrap(bytes); // now, so that the bytes do not wait on the heap and survive collections
+        if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(length))
+            return writeLater(() -> countIfStalled(writeData(buffer), length), buffer::release);
+        writeAheadBytes.addAndGet(length);
+        writeLater(() -> writeData(buffer), buffer::release).thenRun(() -> {
+            writeAheadBytes.addAndGet(-length);
+            connection.memory.release(length);
+        });
+        return CONTINUE;
     }
 
     private void onStreamEnd(@Nullable Throwable failure) {
@@ -253,10 +277,14 @@ abstract class Exchange {
         trailers = CollectionConverters.asJava(trailer.headers());
     }
 
-    private static ByteBuf wrap(ByteString bytes) {
-        if (bytes.isCompact()) return Unpooled.wrappedBuffer(bytes.toArrayUnsafe());
-        // A chunk in several pieces is copied only if it is small.
-        if (bytes.length() <= BufferedResponse.THRESHOLD_BYTES) return Unpooled.wrappedBuffer(bytes.toArray());
+    /** Netty would copy each frame to a direct buffer of its own. Large responses are left to that, so that they are not held twice. */
+    private ByteBuf wrap(ByteString bytes) {
+        int length = bytes.length();
+        if (length <= MAX_WRITE_AHEAD_BYTES) {
+            var buffer = connection.channel.alloc().ioBuffer(length, length);
+            bytes.copyToBuffer(buffer.nioBuffer(0, length));
+            return buffer.writerIndex(length);
+        }
         return Unpooled.wrappedBuffer(
                 StreamSupport.stream(bytes.getByteBuffers().spliterator(), false)
                         .toArray(ByteBuffer[]::new));

@@ -1,6 +1,7 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.PullSource;
 import io.actd.grpc.call.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
 import io.netty.buffer.ByteBuf;
@@ -8,7 +9,6 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -69,8 +69,7 @@ final class RequestBody {
 
     /** Reads only on demand, so no stream buffer holds bytes that are not counted. */
     Source<ByteString, NotUsed> source() {
-        return Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(this), RequestBody::read, RequestBody::cancel);
+        return PullSource.of(() -> CompletableFuture.completedFuture(this), RequestBody::read, RequestBody::cancel);
     }
 
     private CompletionStage<Optional<ByteString>> read() {
@@ -82,12 +81,11 @@ final class RequestBody {
         return open ? next : CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
     }
 
-    private CompletionStage<Done> cancel() {
+    private void cancel() {
         connection.execute(() -> {
             discard();
             exchange.closeIfDone();
         });
-        return CompletableFuture.completedFuture(Done.getInstance());
     }
 
     private void deliver() {

@@ -121,7 +121,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                         .<Message>map(BinaryMessage::create)
                         .via(flow)
                         .flatMapConcat(message -> fragments(message.asTextMessage())),
-                exchange::write);
+                fragment -> exchange.writeLater(() -> exchange.write(fragment), () -> {}));
     }
 
     private record Fragment(String text, boolean last) {}
