@@ -40,7 +40,9 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
         long from = cursors.stream().mapToLong(Cursor::from).min().orElseThrow();
         var ranges = new KeyRangeMap<Cursor>();
         for (var cursor : cursors) ranges.computeIfAbsent(cursor.spec().range(), () -> cursor);
-        var page = store.boundedHistory(from, to, ranges::covers, maxRevisions, maxBytes);
+        // Previous key-values take about half of the capacity, so that reading more would be wasted.
+        boolean prevKv = cursors.stream().anyMatch(cursor -> cursor.spec().prevKv());
+        var page = store.boundedHistory(from, to, ranges::covers, maxRevisions, prevKv ? maxBytes / 2 : maxBytes);
         if (page.error() != null) return new Result(to, true, store.compactedRevision(), List.of());
         var selected = new ArrayList<Selected>(cursors.size());
         long capacity = maxBytes;

@@ -55,7 +55,7 @@ public record WatchSettings(
                 new LiveLimit(128, 4 * MIB),
                 new QueueLimit(128, MIB),
                 new BufferLimit(1024, 2 * MIB),
-                new PageLimit(1000, MIB),
+                new PageLimit(1000, 256 * KIB),
                 new ResponseLimits(maxRequestBytes + 512 * KIB, 8 * MIB, Integer.MAX_VALUE),
                 memory.of(MemoryBudgets.Budget.WATCHES));
     }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -80,8 +81,17 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** From the hub: live events, to be acknowledged with {@link WatchHub.Handled}. */
     record Live(List<Delivery> deliveries, long bytes) implements Command {}
 
-    /** The events of one revision for one registration. */
-    record Delivery(long number, long revision, List<Event> events, long bytes) {}
+    /**
+     * The events of one revision for one registration.
+     *
+     * @param withPrevKv the events with their previous key-values, once a stream has read them; shared by all watches of the range
+     */
+    record Delivery(
+            long number,
+            long revision,
+            List<Event> events,
+            long bytes,
+            AtomicReference<@Nullable List<Event>> withPrevKv) {}
 
     /** From the hub: all registrations of this stream were dropped. Nothing was sent from this revision on. */
     record Lagging(long fromRevision) implements Command {}
@@ -113,6 +123,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     enum ProgressTick implements Command {
         INSTANCE
     }
+
+    /** A delivery is accounted without previous key-values, so it retains them only if they are of a similar size. */
+    private static final int MAX_SHARED_GROWTH = 3;
 
     private final WatchSource source;
     private final WatchSettings settings;
@@ -332,13 +345,19 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             fallBehind(watch, delivery.revision());
             return;
         }
-        if (watch.spec.heapBytes(delivery.events(), source.store().get())
-                > settings.fairShare(settings.response().inMemoryBytes())) {
+        long heapBytes = watch.spec.heapBytes(delivery.events(), source.store().get());
+        if (heapBytes > settings.fairShare(settings.response().inMemoryBytes())) {
             enqueueLargeRevision(watch, delivery.revision());
             return;
         }
         watch.next = delivery.revision() + 1;
-        var events = source.read(store -> watch.spec.select(delivery.events(), store));
+        boolean shareable = watch.spec.prevKv()
+                && watch.spec.puts()
+                && watch.spec.deletes()
+                && heapBytes <= MAX_SHARED_GROWTH * delivery.bytes();
+        var events = shareable ? delivery.withPrevKv().get() : null;
+        if (events == null) events = source.read(store -> watch.spec.select(delivery.events(), store));
+        if (shareable) delivery.withPrevKv().set(events);
         send(watch, delivery.revision(), events);
     }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -149,10 +150,11 @@ final class WatcherGroup {
     private void add(Interest interest, long revision, List<Event> gathered, List<Subscriber> reached) {
         var events = List.copyOf(gathered);
         long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
+        var withPrevKv = new AtomicReference<@Nullable List<Event>>();
         for (var registration : interest.registrations) {
             var subscriber = registration.subscriber();
             if (subscriber.deliveries.isEmpty()) reached.add(subscriber);
-            subscriber.deliveries.add(new Delivery(registration.number(), revision, events, bytes));
+            subscriber.deliveries.add(new Delivery(registration.number(), revision, events, bytes, withPrevKv));
             subscriber.deliveryBytes += bytes;
             subscriber.routingBytes += routingBytes(events);
             routingBytes += routingBytes(events);
