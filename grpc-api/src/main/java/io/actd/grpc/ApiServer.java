@@ -18,6 +18,7 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.service.AuthService;
 import io.actd.grpc.service.ClusterService;
+import io.actd.grpc.service.ExtensionService;
 import io.actd.grpc.service.HealthService;
 import io.actd.grpc.service.KvService;
 import io.actd.grpc.service.LeaseService;
@@ -34,6 +35,7 @@ import io.actd.protocol.api.Lease;
 import io.actd.protocol.api.Maintenance;
 import io.actd.protocol.api.Watch;
 import io.actd.protocol.election.Election;
+import io.actd.protocol.extension.Extension;
 import io.actd.protocol.health.Health;
 import io.actd.protocol.lock.Lock;
 import java.io.IOException;
@@ -124,6 +126,7 @@ public final class ApiServer {
         table.add(Auth.description, new AuthService(member, member, proposer, access, config.auth()));
         table.add(Lock.description, new LockService(waitQueues));
         table.add(Election.description, new ElectionService(waitQueues, watches));
+        table.add(Extension.description, new ExtensionService());
         table.add(Health.description, new HealthService(serving));
         return table;
     }

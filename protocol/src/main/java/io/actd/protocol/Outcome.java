@@ -14,8 +14,10 @@ public sealed interface Outcome {
     /**
      * The request failed. It had no effect, except that it may still be applied after a timeout or a shutdown, and was
      * applied if the error is {@link EtcdError#RESPONSE_DROPPED}.
+     *
+     * @param detail follows the error's text after a colon; empty for etcd's errors, which clients compare literally
      */
-    record Failure(EtcdError error) implements Outcome {}
+    record Failure(EtcdError error, String detail) implements Outcome {}
 
     /** Returns a {@link Success} with this response. */
     static Outcome success(Message response) {
@@ -24,6 +26,6 @@ public sealed interface Outcome {
 
     /** Returns a {@link Failure} with this error. */
     static Outcome failure(EtcdError error) {
-        return new Failure(error);
+        return new Failure(error, "");
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.grpc.call;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
 import java.util.List;
 
 /**
@@ -53,6 +54,14 @@ public record GrpcStatus(int code, String message) {
     /** Returns the status with the code and text of the error. */
     public static GrpcStatus of(EtcdError error) {
         return new GrpcStatus(error.code(), error.text());
+    }
+
+    /** Returns the status of the error, with its detail. */
+    public static GrpcStatus of(Outcome.Failure failure) {
+        var status = of(failure.error());
+        return failure.detail().isEmpty()
+                ? status
+                : new GrpcStatus(status.code(), status.message() + ": " + failure.detail());
     }
 
     /** Returns grpc-go's status for a message whose length does not fit a signed int. */

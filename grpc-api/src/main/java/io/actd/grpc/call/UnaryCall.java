@@ -111,7 +111,7 @@ public final class UnaryCall implements ResponseCallback {
     public void complete(Outcome outcome) {
         switch (outcome) {
             case Outcome.Success ok -> ok(ok.response());
-            case Outcome.Failure rejected -> reject(rejected.error());
+            case Outcome.Failure rejected -> fail(new RpcException(GrpcStatus.of(rejected)));
         }
     }
 

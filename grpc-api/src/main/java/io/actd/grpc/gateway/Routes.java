@@ -34,6 +34,10 @@ final class Routes {
                         + " UserChangePassword user/changepw, UserGrantRole user/grant, UserRevokeRole user/revoke,"
                         + " RoleAdd role/add, RoleGet role/get, RoleList role/list, RoleDelete role/delete,"
                         + " RoleGrantPermission role/grant, RoleRevokePermission role/revoke");
+        add(
+                "actdpb.Extension",
+                "actd",
+                "Usage usage, QuotaSet quota/set, QuotaList quota/list, RevisionAt revision-at, Changes changes, Undo undo");
         add("v3lockpb.Lock", "lock", "Lock lock, Unlock unlock");
         add(
                 "v3electionpb.Election",

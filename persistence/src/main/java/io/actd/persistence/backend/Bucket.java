@@ -3,7 +3,7 @@ package io.actd.persistence.backend;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The buckets of etcd's backend (spec FM-64), sorted by name, which is the order in which they are hashed. */
+/** The buckets of etcd's backend (spec FM-64) and those that only actd has, sorted by name, which is the order in which they are hashed. */
 public enum Bucket {
     ALARM(1, "alarm"),
     AUTH(2, "auth"),
@@ -14,7 +14,10 @@ public enum Bucket {
     LEASE(7, "lease"),
     MEMBERS(8, "members"),
     MEMBERS_REMOVED(9, "members_removed"),
-    META(10, "meta");
+    META(10, "meta"),
+    QUOTAS(11, "quotas"),
+    REQUESTS(12, "requests"),
+    REVISION_TIMES(13, "revision_times");
 
     private static final Bucket[] ALL = values();
 
@@ -34,6 +37,11 @@ public enum Bucket {
      */
     public byte number() {
         return number;
+    }
+
+    /** Returns whether etcd has this bucket too. */
+    public boolean isEtcd() {
+        return number <= META.number;
     }
 
     /** Returns the bucket with that number, or null if there is none. */

@@ -103,12 +103,13 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /**
-     * Computes the CRC-32C of all buckets, including buffered records (spec FM-74, FM-77). Skips records that differ
+     * Computes the CRC-32C of etcd's buckets, including buffered records (spec FM-74, FM-77). Skips records that differ
      * between members with equal state. Blocking I/O.
      */
     public int hash() {
         var crc = new CRC32C();
         for (var bucket : Bucket.values()) {
+            if (!bucket.isEtcd()) continue;
             crc.update(bucket.bucketName());
             try (var records = scan(bucket, new byte[0], null)) {
                 while (records.next()) {

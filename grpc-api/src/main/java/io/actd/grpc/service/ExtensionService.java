@@ -1,0 +1,61 @@
+package io.actd.grpc.service;
+
+import static io.actd.grpc.call.Permission.CHECKED_LATER;
+
+import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.RpcException;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.ChangesResponse;
+import io.actd.protocol.extension.Extension;
+import io.actd.protocol.extension.QuotaListRequest;
+import io.actd.protocol.extension.QuotaListResponse;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.QuotaSetResponse;
+import io.actd.protocol.extension.RevisionAtRequest;
+import io.actd.protocol.extension.RevisionAtResponse;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UndoResponse;
+import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.extension.UsageResponse;
+import java.util.concurrent.CompletionStage;
+
+/** {@code actdpb.Extension}: the methods that only actd has. */
+public final class ExtensionService implements Extension {
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<UsageResponse> usage(UsageRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<QuotaSetResponse> quotaSet(QuotaSetRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<QuotaListResponse> quotaList(QuotaListRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<RevisionAtResponse> revisionAt(RevisionAtRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<ChangesResponse> changes(ChangesRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<UndoResponse> undo(UndoRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+}
