@@ -159,6 +159,7 @@ final class OpenApi {
             case INT64 -> type("string", "int64");
             case UINT64 -> type("string", "uint64");
             case UINT32 -> type("integer", "int64");
+            case DOUBLE -> type("number", "double");
             case BOOL -> out.writeStringField("type", "boolean");
             case STRING -> out.writeStringField("type", "string");
             default -> throw new IllegalStateException(field.getFullName() + " has an unsupported field type");
