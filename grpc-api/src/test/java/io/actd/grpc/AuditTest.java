@@ -111,6 +111,17 @@ class AuditTest {
     }
 
     @Test
+    void putWithMetadata_recordsIt() throws Exception {
+        try (var server = start(Set.of(Kind.WRITE))) {
+            var put = PutRequest.newBuilder().setKey(bytes("a")).build();
+            server.callWith("actd-ttl", "30", "etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
+            assertEquals("30", lines.next().get("ttl").asText());
+            server.callWith("actd-sequential", "true", "etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
+            assertEquals("true", lines.next().get("sequential").asText());
+        }
+    }
+
+    @Test
     void prefixFilter_recordsOnlyMatchingRequests() throws Exception {
         try (var server = start(Set.of(Kind.READ, Kind.WRITE), "/app/")) {
             put(server, "/other", "");

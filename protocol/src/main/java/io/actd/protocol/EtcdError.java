@@ -100,6 +100,12 @@ public enum EtcdError {
     CANCELED(64, 1, "etcdserver: request canceled"),
     WATCH_CANCELED(65, 1, "etcdserver: watch canceled"),
 
+    // puts with a TTL or a sequential key, only in actd
+    INVALID_TTL(135, 3, "actd: the TTL must be a positive number of seconds"),
+    INVALID_SEQUENTIAL(136, 3, "actd: actd-sequential must be true or false"),
+    TTL_WITH_LEASE(137, 3, "actd: a put with a TTL cannot have a lease or ignore_lease"),
+    SEQUENTIAL_KEY_EXISTS(138, 9, "actd: the sequential key for the next revision already exists"),
+
     // downgrade
     DOWNGRADE_FORMAT(71, 3, "etcdserver: wrong downgrade target version format"),
     DOWNGRADE_TARGET(72, 3, "etcdserver: invalid downgrade target version"),

@@ -101,6 +101,9 @@ public final class AuditLog implements Auditor {
                 var scan = keys.begin();
                 methodInfo.auditedFields.write(request, line, scan);
                 if (!scan.isSelected()) return;
+                var put = caller.putMetadata();
+                if (put.ttl() != null) line.writeField("ttl", put.ttl());
+                if (put.sequential() != null) line.writeField("sequential", put.sequential());
                 json.writeStringField("code", status.name());
                 if (!status.message().isEmpty()) line.writeField("error", status.message());
                 long revision = revision(response);

@@ -1,6 +1,7 @@
 package io.actd.grpc.call;
 
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.PutMetadata;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param traceParent the client's parent span in W3C Trace Context format; null if absent
  * @param deadlineNanos the deadline as a {@link System#nanoTime} value; 0 if there is none
  * @param connectionMemory the connection's share of the member's memory; null if the server does not provide one
+ * @param putMetadata asks for a TTL or a sequential key
  */
 public record Caller(
         RemoteAddress address,
@@ -30,7 +32,8 @@ public record Caller(
         @Nullable String apiVersion,
         @Nullable String traceParent,
         long deadlineNanos,
-        @Nullable MemoryBudgets connectionMemory) {
+        @Nullable MemoryBudgets connectionMemory,
+        PutMetadata putMetadata) {
     /** The request attribute with {@link #connectionMemory}. */
     public static final AttributeKey<MemoryBudgets> CONNECTION_MEMORY =
             AttributeKey.create("connection-memory", MemoryBudgets.class);

@@ -1,5 +1,6 @@
 package io.actd.grpc.call;
 
+import io.actd.protocol.PutMetadata;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -21,6 +22,7 @@ public final class Metadata {
     private @Nullable String traceParent;
     private @Nullable String token;
     private @Nullable String authorization;
+    private PutMetadata put = PutMetadata.NONE;
     private boolean gateway;
     private long deadlineNanos;
 
@@ -37,6 +39,7 @@ public final class Metadata {
             case "token" -> token = token != null ? token : value;
             case "authorization" -> authorization = authorization != null ? authorization : value;
             case "grpcgateway-accept" -> gateway = true; // spec A-33
+            case PutMetadata.TTL, PutMetadata.SEQUENTIAL -> put = put.with(name, value);
             default -> {}
         }
     }
@@ -73,7 +76,8 @@ public final class Metadata {
                 version,
                 traceParent,
                 deadlineNanos,
-                request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null));
+                request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null),
+                put);
     }
 
     /**

@@ -43,7 +43,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
                 var key = name.substring(METADATA.length());
                 if (key.isEmpty()) throw new RpcException(GrpcStatus.internal("there is an empty key in the header"));
                 metadata.add(key, header.value());
-            } else if (name.equals("authorization") || name.equals("traceparent")) {
+            } else if (name.equals("authorization") || name.equals("traceparent") || name.startsWith("actd-")) {
                 metadata.add(name, header.value());
             } else if (name.equals("te")) {
                 trailers |= header.value().toLowerCase(Locale.ROOT).contains("trailers");

@@ -66,10 +66,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -87,9 +84,6 @@ public final class AuthService implements Auth {
 
     /** Bounds the retries of a login during whose password check the auth store changed. */
     private static final int LOGIN_ATTEMPTS = 5;
-
-    private static final int CLUSTER_VERSION_POLLS = 100;
-    private static final Executor POLL_DELAY = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
     private final ReadApi member;
     private final ProposalApi proposals;
@@ -227,23 +221,11 @@ public final class AuthService implements Auth {
     }
 
     private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command) {
-        propose(call, command, CLUSTER_VERSION_POLLS);
-    }
-
-    /**
-     * Proposes a change. A new cluster needs a moment to decide its cluster version, and thus whether it supports auth,
-     * so this polls for a while.
-     */
-    private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command, int pollsLeft) {
-        var members = member.state().members();
-        if (!members.allows(Feature.USERS)) {
-            if (members.version() != null || pollsLeft == 0) call.reject(EtcdError.NOT_CAPABLE);
-            else POLL_DELAY.execute(() -> propose(call, command, pollsLeft - 1));
-            return;
-        }
-        var request = proposer.command();
-        command.accept(request);
-        proposer.propose(request.build(), call);
+        proposer.whenAllowed(Feature.USERS, call, () -> {
+            var request = proposer.command();
+            command.accept(request);
+            proposer.propose(request.build(), call);
+        });
     }
 
     /** Spec A-6. Only the hash is replicated, and only callers that may add users can make this member compute one. */

@@ -13,8 +13,10 @@ import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.ApiFeature;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.stream.RangeStreams;
+import io.actd.persistence.state.PutRewriter;
 import io.actd.persistence.state.RequestChecks;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
@@ -88,7 +90,7 @@ public final class KvService implements KV {
     @Requires(CHECKED_LATER)
     public CompletionStage<PutResponse> put(PutRequest request) {
         var call = UnaryCall.current();
-        var command = proposer.command(call.caller()).setPut(request).build();
+        var command = proposer.withPutOptions(proposer.command(call.caller()).setPut(request), call.caller());
         if (proposer.rejectIfNoSpace(command, call)) return call.response();
         RpcException.throwIfError(RequestChecks.check(request));
         return propose(command, call);
@@ -107,9 +109,11 @@ public final class KvService implements KV {
     public CompletionStage<TxnResponse> txn(TxnRequest request) {
         var call = UnaryCall.current();
         if (RequestChecks.isReadOnly(request)) return readOnlyTxn(request, call);
-        var command = proposer.command(call.caller()).setTxn(request).build();
+        var command = proposer.withPutOptions(proposer.command(call.caller()).setTxn(request), call.caller());
         if (proposer.rejectIfNoSpace(command, call)) return call.response();
-        RpcException.throwIfError(RequestChecks.check(request, maxTxnOps));
+        // Sequential puts with the same prefix are not duplicates.
+        var plain = PutRewriter.rewrite(command, member.state().store().revision() + 1);
+        RpcException.throwIfError(RequestChecks.check(plain.getTxn(), maxTxnOps));
         return propose(command, call);
     }
 
@@ -144,7 +148,9 @@ public final class KvService implements KV {
     }
 
     private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, UnaryCall call) {
-        proposer.propose(command, call, call.writeCallback(member, encoding));
+        var callback = call.writeCallback(member, encoding);
+        if (!command.hasPutOptions()) proposer.propose(command, call, callback);
+        else proposer.whenAllowed(Feature.EXTENSIONS, call, () -> proposer.propose(command, call, callback));
         return call.response();
     }
 }

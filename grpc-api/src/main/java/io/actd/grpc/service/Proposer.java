@@ -6,22 +6,30 @@ import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.NoSpaceAlarm;
 import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.UnaryCall;
 import io.actd.persistence.state.AuthInfo;
 import io.actd.persistence.state.Command;
 import io.actd.persistence.state.DeferredResponse;
 import io.actd.persistence.state.HeapCost;
+import io.actd.persistence.state.PutRewriter;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.RequestHeader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Turns requests into replicated commands: assigns an id, checks quota and size, and proposes. */
 public final class Proposer {
     private static final int AUTH_ATTEMPTS = 10;
+    private static final int CLUSTER_VERSION_POLLS = 100;
+    private static final Executor POLL_DELAY = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
     private final ReadApi member;
     private final ProposalApi proposals;
@@ -69,6 +77,36 @@ public final class Proposer {
                 .setID(request.getID() == 0 ? newLeaseId() : request.getID())
                 .setTTL(Math.max(member.state().minLeaseTtlSeconds(), request.getTTL()));
         return command().setLeaseGrant(complete).build();
+    }
+
+    /** Completes a put or a txn with the options in the caller's metadata. Throws if they are invalid. */
+    InternalRaftRequest withPutOptions(InternalRaftRequest.Builder command, Caller caller) {
+        var options = caller.putMetadata().parse();
+        if (options.getTtlSeconds() > 0) {
+            if (PutRewriter.usesLease(command.build())) throw new RpcException(EtcdError.TTL_WITH_LEASE);
+            command.setPutOptions(options.toBuilder()
+                    .setTtlSeconds(Math.max(member.state().minLeaseTtlSeconds(), options.getTtlSeconds()))
+                    .setLeaseId(newLeaseId()));
+        } else if (options.getSequential()) {
+            command.setPutOptions(options);
+        }
+        return command.build();
+    }
+
+    /**
+     * Runs the action if the cluster allows the feature, and otherwise rejects the call. A new cluster needs a moment to
+     * decide its cluster version, so this polls for a while.
+     */
+    void whenAllowed(Feature feature, UnaryCall call, Runnable action) {
+        whenAllowed(feature, call, action, CLUSTER_VERSION_POLLS);
+    }
+
+    private void whenAllowed(Feature feature, UnaryCall call, Runnable action, int pollsLeft) {
+        var members = member.state().members();
+        boolean decided = members.version() != null;
+        if (members.allows(feature)) action.run();
+        else if (decided || pollsLeft == 0) call.reject(EtcdError.NOT_CAPABLE);
+        else POLL_DELAY.execute(() -> whenAllowed(feature, call, action, pollsLeft - 1));
     }
 
     private long newLeaseId() {

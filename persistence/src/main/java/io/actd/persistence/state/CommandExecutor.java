@@ -16,6 +16,7 @@ final class CommandExecutor {
     private final KvExecutor kv;
     private final TxnExecutor txns;
     private final LeaseExecutor leases;
+    private final PutOptionsExecutor putOptions;
     private final ClusterExecutor cluster;
     private final LeaseView leaseView;
     private final AuthTable authTable;
@@ -38,6 +39,7 @@ final class CommandExecutor {
         this.kv = new KvExecutor(store, tables.leases(), headers);
         this.txns = new TxnExecutor(store, tables.leases(), kv, headers);
         this.leases = new LeaseExecutor(store, tables.leases(), headers, tables.cluster(), minLeaseTtlSeconds);
+        this.putOptions = new PutOptionsExecutor(store, tables.leases());
     }
 
     TxnExecutor txns() {
@@ -49,12 +51,17 @@ final class CommandExecutor {
      *
      * @throws IllegalStateException if this server does not know the command or one of its fields
      */
-    CommandResult execute(InternalRaftRequest command) {
-        if (!command.getUnknownFields().asMap().isEmpty()) throw unknown(command);
+    CommandResult execute(InternalRaftRequest proposed) {
+        if (!proposed.getUnknownFields().asMap().isEmpty()) throw unknown(proposed);
+        var command = PutRewriter.rewrite(proposed, store.revision() + 1);
         var forbidden = alarms.check(command);
         if (forbidden == null && authTable.current().enabled())
             forbidden = checks(command.getHeader()).check(command);
         if (forbidden != null) return CommandResult.failure(forbidden);
+        return putOptions.execute(command, this::dispatch);
+    }
+
+    private CommandResult dispatch(InternalRaftRequest command) {
         if (command.hasPut()) return kv.put(command.getPut());
         if (command.hasTxn()) return txns.write(command.getTxn());
         if (command.hasDeleteRange()) return kv.deleteRange(command.getDeleteRange());

@@ -19,7 +19,7 @@ import java.util.List;
 /** Executes lease commands (spec leases.md). */
 final class LeaseExecutor {
     /** Spec L-2. */
-    private static final long MAX_TTL_SECONDS = 9_000_000_000L;
+    static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
     private final MvccStore store;
     private final LeaseTable leases;
@@ -52,7 +52,8 @@ final class LeaseExecutor {
         if (request.getTTL() > MAX_TTL_SECONDS) return CommandResult.failure(EtcdError.LEASE_TTL_TOO_LARGE);
         if (leases.exists(leaseId)) return CommandResult.failure(EtcdError.LEASE_EXISTS);
         long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : localMinTtlSeconds, request.getTTL());
-        long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) ? requestId : 0;
+        // A grant ID that equals the lease ID would mark the lease as implicit.
+        long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) && requestId != leaseId ? requestId : 0;
         leases.grant(leaseId, ttlSeconds, grantId);
         var response = LeaseGrantResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ final class LeaseTable implements LeaseView {
     private final PackedKeyMap leaseByKey = new PackedKeyMap();
     /** The reverse index: a set of lease IDs, each followed by a key. */
     private final PackedKeyMap keysByLease = new PackedKeyMap();
+
+    private LongConsumer onDetached = leaseId -> {};
 
     private LeaseTable(BufferedBackend backend) {
         this.backend = backend;
@@ -125,8 +128,16 @@ final class LeaseTable implements LeaseView {
         if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
         long previous = leaseByKey.put(key.toByteArray(), next);
         if (previous == next) return;
-        if (previous != 0) keysByLease.put(attachment(previous, key), 0);
+        if (previous != 0) {
+            keysByLease.put(attachment(previous, key), 0);
+            onDetached.accept(previous);
+        }
         if (next != 0) keysByLease.put(attachment(next, key), 1);
+    }
+
+    /** Sets the listener that receives the ID of a lease whenever a key leaves it. */
+    void onDetached(LongConsumer listener) {
+        onDetached = listener;
     }
 
     void detach(ByteString key) {

@@ -13,7 +13,15 @@ public interface LeaseView {
      * @param remainingSeconds the remaining TTL at the last checkpoint, 0 if there is none (spec L-7)
      * @param grantId distinguishes this lease from an earlier one with the same ID; 0 if it was granted without one
      */
-    record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {}
+    record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
+        /**
+         * Returns whether a put with a TTL granted the lease, which then ends with its last key. Such a lease has no
+         * grant request, and uses its own ID as its grant ID.
+         */
+        public boolean isImplicit() {
+            return grantId == leaseId;
+        }
+    }
 
     /** Returns the lease with this id, or null if there is none. */
     @Nullable

@@ -23,9 +23,11 @@ final class SpaceCost {
 
     /** The cost of a command, given that of a put and of a lease. A txn costs as much as its more expensive branch. */
     static long of(InternalRaftRequest request, ToLongFunction<PutRequest> putCost, long leaseCost) {
-        if (request.hasPut()) return putCost.applyAsLong(request.getPut());
-        if (request.hasTxn()) return of(request.getTxn(), putCost);
-        return request.hasLeaseGrant() ? leaseCost : 0;
+        if (request.hasLeaseGrant()) return leaseCost;
+        if (!request.hasPut() && !request.hasTxn()) return 0;
+        var plain = PutRewriter.rewrite(request, 0); // the size of a sequential key is the same at any revision
+        long cost = plain.hasPut() ? putCost.applyAsLong(plain.getPut()) : of(plain.getTxn(), putCost);
+        return cost > 0 && request.getPutOptions().getTtlSeconds() > 0 ? cost + leaseCost : cost;
     }
 
     private static long of(TxnRequest txn, ToLongFunction<PutRequest> putCost) {
