@@ -15,6 +15,7 @@ import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.service.AuthService;
 import io.actd.grpc.service.ClusterService;
@@ -83,7 +84,11 @@ public final class ApiServer {
         var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)
                 ? new Gateway(table, pipeline, config.requests().maxReceiveBytes(), system, memory, timeout)
                 : null;
-        this.httpEndpoints = new HttpEndpoints(member, config, metrics, materializer, gateway, serving);
+        var plain = gateway == null
+                ? null
+                : new PlainApi(
+                        table, pipeline, member, system, config.requests().maxRequestBytes(), timeout);
+        this.httpEndpoints = new HttpEndpoints(member, config, metrics, materializer, gateway, plain, serving);
     }
 
     /**

@@ -2,8 +2,9 @@
  * The etcd API on the wire. One port speaks gRPC and plain HTTP (spec wire.md §9):
  *
  * <pre>
- *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────┬─→ call.CallPipeline → services → MemberApi
- *                          └─ HTTP → http.HttpEndpoints ─ /v3/ → gateway.Gateway ─┘
+ *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────────┬─→ call.CallPipeline → services → MemberApi
+ *                          └─ HTTP → http.HttpEndpoints ─┬─ /v3/ → gateway.Gateway ───┤
+ *                                                        └─ /v1/kv/ → plain.PlainApi ─┘
  * </pre>
  *
  * {@link io.actd.grpc.ApiServer} is the entry point.

@@ -5,15 +5,12 @@ import com.google.protobuf.Parser;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.call.RpcException;
-import io.actd.grpc.limit.RequestBuffer;
+import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Attributes;
@@ -44,53 +41,9 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration requestTim
     }
 
     CompletionStage<ByteString> readFully(HttpRequest request, Caller caller) {
-        if (request.entity() instanceof HttpEntity.Strict strict
-                && strict.getData().length() <= maxJsonBytes()) {
-            return CompletableFuture.completedFuture(strict.getData());
-        }
-        var collector = new BodyCollector(maxJsonBytes(), caller.memory(MemoryBudgets.Budget.REQUESTS, memory));
-        return request.entity()
-                .getDataBytes()
-                .completionTimeout(requestTimeout)
-                .runForeach(collector::add, materializer)
-                .handle((done, failure) -> {
-                    var bytes = collector.buffer.bytes();
-                    collector.buffer.clear();
-                    if (failure instanceof TimeoutException) throw new RpcException(EtcdError.DEADLINE_EXCEEDED);
-                    if (failure != null) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
-                    if (collector.length > maxJsonBytes()) {
-                        throw tooLarge("actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
-                    }
-                    if (collector.rejected) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-                    return bytes;
-                });
-    }
-
-    /**
-     * Collects a chunked body. After a rejection the rest is still read and discarded, up to a limit; otherwise the
-     * HTTP/2 stream would be reset before its client has read the response.
-     */
-    private static final class BodyCollector {
-        private static final long MAX_DISCARDED_BYTES = 16L << 20;
-
-        private final int maxBytes;
-        private final RequestBuffer buffer;
-        private long length;
-        private boolean rejected;
-
-        private BodyCollector(int maxBytes, MemoryBudgets.Share held) {
-            this.maxBytes = maxBytes;
-            this.buffer = new RequestBuffer(held);
-        }
-
-        private void add(ByteString more) {
-            length += more.length();
-            if (length > maxBytes + MAX_DISCARDED_BYTES)
-                throw new IllegalStateException("request body exceeds the discard limit");
-            buffer.add(more);
-            rejected = rejected || length > maxBytes || !buffer.tryReserve(0);
-            if (rejected) buffer.clear();
-        }
+        var tooLarge = new GrpcStatus(
+                GrpcStatus.RESOURCE_EXHAUSTED, "actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
+        return new BodyReader(maxJsonBytes(), tooLarge, memory, requestTimeout, materializer).read(request, caller);
     }
 
     private static RpcException tooLarge(String text) {

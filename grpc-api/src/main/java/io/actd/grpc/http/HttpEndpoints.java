@@ -5,6 +5,7 @@ import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.plain.PlainApi;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,11 +32,13 @@ public final class HttpEndpoints {
     private final ProbeEndpoints probes;
     private final MetricsEndpoint metricsEndpoint;
     private final @Nullable Gateway gateway;
+    private final @Nullable PlainApi plain;
     private final @Nullable String openApi;
     private final boolean clientCertAuth;
 
     /**
      * @param gateway null if the gateway is disabled
+     * @param plain null if the gateway is disabled
      * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is
      *     false
      */
@@ -45,8 +48,10 @@ public final class HttpEndpoints {
             ApiMetrics metrics,
             Materializer materializer,
             @Nullable Gateway gateway,
+            @Nullable PlainApi plain,
             BooleanSupplier serving) {
         this.gateway = gateway;
+        this.plain = plain;
         this.clientCertAuth = config.auth().clientCertAuth();
         this.openApi =
                 gateway == null ? null : new String(gateway.openApi(config.serverVersion()), StandardCharsets.UTF_8);
@@ -63,7 +68,7 @@ public final class HttpEndpoints {
     /** Returns the endpoints of a port that serves only health, version and metrics. */
     public static HttpEndpoints withoutGateway(
             ReadApi member, ApiConfig config, ApiMetrics metrics, Materializer materializer, BooleanSupplier serving) {
-        return new HttpEndpoints(member, config, metrics, materializer, null, serving);
+        return new HttpEndpoints(member, config, metrics, materializer, null, null, serving);
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */
@@ -88,7 +93,7 @@ public final class HttpEndpoints {
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
         if (gateway == null || !clientCertAuth || !member.state().auth().enabled()) return false;
-        return RequestTarget.of(request).path().startsWith("/v3/")
+        return (PlainApi.serves(request) || RequestTarget.of(request).path().startsWith("/v3/"))
                 && request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
                         .map(CommonName::of)
@@ -97,11 +102,14 @@ public final class HttpEndpoints {
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
+        if (plain != null && PlainApi.serves(request)) return plain.handle(request);
         var target = RequestTarget.of(request);
         var redirectLocation = target.redirectLocation(gateway != null);
         boolean withLink =
                 request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
-        if (redirectLocation != null) return completed(request, HttpResponses.redirect(redirectLocation, withLink));
+        // The normalized path could name another key.
+        if (redirectLocation != null && !redirectLocation.startsWith(PlainApi.PATH))
+            return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(materializer);
         return serveEndpoint(request, target.path());

@@ -1,0 +1,74 @@
+package io.actd.grpc.limit;
+
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.RpcException;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reads the whole body of an HTTP request, within limits of size, memory and time.
+ *
+ * @param tooLarge the error for a body of more than {@code maxBytes}
+ * @param memory accounts for bodies that arrive in chunks
+ * @param requestTimeout how long a body may take to arrive completely
+ */
+public record BodyReader(
+        int maxBytes, GrpcStatus tooLarge, MemoryBudgets memory, Duration requestTimeout, Materializer materializer) {
+    /** Returns the body. The stage fails with {@link RpcException}. */
+    public CompletionStage<ByteString> read(HttpRequest request, Caller caller) {
+        if (request.entity() instanceof HttpEntity.Strict strict
+                && strict.getData().length() <= maxBytes) {
+            return CompletableFuture.completedFuture(strict.getData());
+        }
+        var collector = new BodyCollector(maxBytes, caller.memory(MemoryBudgets.Budget.REQUESTS, memory));
+        return request.entity()
+                .getDataBytes()
+                .completionTimeout(requestTimeout)
+                .runForeach(collector::add, materializer)
+                .handle((done, failure) -> {
+                    var bytes = collector.buffer.bytes();
+                    collector.buffer.clear();
+                    if (failure instanceof TimeoutException) throw new RpcException(EtcdError.DEADLINE_EXCEEDED);
+                    if (failure != null) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
+                    if (collector.length > maxBytes) throw new RpcException(tooLarge);
+                    if (collector.rejected) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+                    return bytes;
+                });
+    }
+
+    /**
+     * Collects a chunked body. After a rejection the rest is still read and discarded, up to a limit; otherwise the
+     * HTTP/2 stream would be reset before its client has read the response.
+     */
+    private static final class BodyCollector {
+        private static final long MAX_DISCARDED_BYTES = 16L << 20;
+
+        private final int maxBytes;
+        private final RequestBuffer buffer;
+        private long length;
+        private boolean rejected;
+
+        private BodyCollector(int maxBytes, MemoryBudgets.Share held) {
+            this.maxBytes = maxBytes;
+            this.buffer = new RequestBuffer(held);
+        }
+
+        private void add(ByteString more) {
+            length += more.length();
+            if (length > maxBytes + MAX_DISCARDED_BYTES)
+                throw new IllegalStateException("request body exceeds the discard limit");
+            buffer.add(more);
+            rejected = rejected || length > maxBytes || !buffer.tryReserve(0);
+            if (rejected) buffer.clear();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.actd.grpc.plain;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.call.CallPipeline;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.MethodTable;
+import io.actd.grpc.call.PendingResponse;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.limit.BodyReader;
+import io.actd.protocol.EtcdError;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+
+/**
+ * The plain HTTP API: keys in the path, values in the body. Thread-safe.
+ *
+ * <p>Only PUT and DELETE write. A browser sends them to another origin only if the CORS policy allows it, unlike POST.
+ */
+public final class PlainApi {
+    /** Every path of the API begins with this; the rest is the key. */
+    public static final String PATH = PlainRequest.PATH;
+
+    private final ReadApi member;
+    private final Materializer materializer;
+    private final Reads reads;
+    private final Writes writes;
+
+    /**
+     * @param maxRequestBytes the largest accepted body
+     * @param requestTimeout how long a request may take to arrive completely
+     */
+    public PlainApi(
+            MethodTable methods,
+            CallPipeline pipeline,
+            ReadApi member,
+            ActorSystem<?> system,
+            int maxRequestBytes,
+            Duration requestTimeout) {
+        this.member = member;
+        this.materializer = SystemMaterializer.get(system).materializer();
+        var calls = new Calls(methods, pipeline, member.memory(), materializer);
+        var keepAlive = system.settings().config().getDuration("actd.api.event-stream-keep-alive");
+        this.reads = new Reads(calls, new Watches(calls, keepAlive), member);
+        var tooLarge = GrpcStatus.of(EtcdError.REQUEST_TOO_LARGE);
+        this.writes = new Writes(
+                calls, new BodyReader(maxRequestBytes, tooLarge, member.memory(), requestTimeout, materializer));
+    }
+
+    /** Whether the path begins with {@link #PATH}, without any normalization. */
+    public static boolean serves(HttpRequest request) {
+        return PlainRequest.target(request).startsWith(PATH);
+    }
+
+    /** Serves a request for which {@link #serves} is true. The stage never fails: errors become HTTP responses. */
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        var response = new PendingResponse<HttpResponse>() {};
+        try {
+            route(request, response)
+                    .whenComplete((served, failure) -> response.complete(failure == null ? served : failed(failure)));
+        } catch (RpcException e) {
+            response.complete(failed(e));
+        }
+        return response;
+    }
+
+    private CompletionStage<HttpResponse> route(HttpRequest request, PendingResponse<?> response) {
+        var method = request.method().value();
+        if (method.equals("PUT")) return writes.put(new PlainRequest(request));
+        request.discardEntityBytes(materializer);
+        if (!List.of("GET", "HEAD", "DELETE").contains(method)) {
+            return CompletableFuture.completedFuture(
+                    PlainResponses.text(405, revision(), "actd: method not allowed; to write a key, use PUT")
+                            .addHeader(RawHeader.create("Allow", "GET, HEAD, PUT, DELETE")));
+        }
+        // It would stay in memory for as long as a blocking read waits.
+        if (request.entity().getContentLengthOption().orElse(0) > 0)
+            throw PlainRequest.invalid("only PUT has a body; parameters belong in the URL");
+        var parsed = new PlainRequest(request);
+        return method.equals("DELETE") ? writes.delete(parsed) : reads.serve(parsed, response);
+    }
+
+    private HttpResponse failed(Throwable failure) {
+        return PlainResponses.failed(RpcException.of(failure).status(), revision());
+    }
+
+    private long revision() {
+        return member.state().store().revision();
+    }
+}
