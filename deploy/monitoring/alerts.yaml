@@ -33,7 +33,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The {{ $labels.alarm_type }} alarm is active"
-          description: "Writes are rejected. For NOSPACE, free up space and run etcdctl alarm disarm."
+          description: "Writes are rejected. NOSPACE clears itself once you free up space."
       - alert: ActdQuotaNearlyUsed
         expr: etcd_mvcc_db_total_size_in_bytes{job="actd"} / etcd_server_quota_backend_bytes{job="actd"} > 0.8
         for: 10m

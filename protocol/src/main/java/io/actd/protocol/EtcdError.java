@@ -112,6 +112,12 @@ public enum EtcdError {
     CLUSTER_VERSION_UNKNOWN(73, 9, "etcdserver: cluster version not found during downgrade"),
     DOWNGRADE_IN_PROGRESS(74, 9, "etcdserver: cluster has a downgrade job in progress"),
 
+    // usage and quotas, only in actd
+    QUOTA_EXCEEDED(125, 8, "actd: quota exceeded"),
+    INVALID_QUOTA(126, 3, "actd: invalid quota"),
+    TOO_MANY_QUOTAS(127, 8, "actd: too many quotas"),
+    INVALID_USAGE_REQUEST(128, 3, "actd: invalid usage request"),
+
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),
     WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream"),

@@ -8,6 +8,7 @@ import io.actd.persistence.mvcc.MvccStore.CompactionRun;
 import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -227,7 +228,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      * flushes continue.
      */
     private void defragmentIfNeeded() {
-        if (defragmenting || !state.store().isFragmented()) return;
+        if (defragmenting || !state.store().isFragmented(state.alarms().any(AlarmType.NOSPACE))) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
                 () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(LockSupport::parkNanos)),

@@ -26,16 +26,25 @@ public final class NoSpaceAlarm {
                 .addKeyValue("key-index-bytes", member.state().store().indexBytes())
                 .log(
                         "keys, revisions and leases have filled their part of the heap; raising alarm NOSPACE. Delete keys or"
-                                + " revoke leases, and compact, or give every member a larger heap; then disarm the alarm");
+                                + " revoke leases, and compact, or give every member a larger heap");
     }
 
     /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
     public static Command of(StatusApi member, ProposalApi proposals) {
+        return command(AlarmRequest.AlarmAction.ACTIVATE, member.memberId(), proposals);
+    }
+
+    /** Returns the command that clears the NOSPACE alarm of a member, unless a client has raised it. */
+    static Command clear(long memberId, ProposalApi proposals) {
+        return command(AlarmRequest.AlarmAction.DEACTIVATE, memberId, proposals);
+    }
+
+    private static Command command(AlarmRequest.AlarmAction action, long memberId, ProposalApi proposals) {
         return Command.of(InternalRaftRequest.newBuilder()
                 .setHeader(Command.internalHeader(proposals.nextRequestId()))
                 .setAlarm(AlarmRequest.newBuilder()
-                        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                        .setMemberID(member.memberId())
+                        .setAction(action)
+                        .setMemberID(memberId)
                         .setAlarm(AlarmType.NOSPACE))
                 .build());
     }

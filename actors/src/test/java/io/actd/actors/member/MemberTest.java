@@ -142,9 +142,9 @@ class MemberTest {
         assertInstanceOf(Outcome.Success.class, response.get(20, TimeUnit.SECONDS));
     }
 
-    private static void awaitAlarm(MemberApi api) throws InterruptedException {
+    private static void awaitAlarm(MemberApi api, boolean raised) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!NoSpaceAlarm.isRaised(api)) {
+        while (NoSpaceAlarm.isRaised(api) != raised) {
             assertTrue(System.nanoTime() - deadline < 0, "waited in vain for the alarm");
             TimeUnit.MILLISECONDS.sleep(5);
         }
@@ -253,7 +253,7 @@ class MemberTest {
     }
 
     @Test
-    void diskNearlyFull_rejectsWritesUntilAlarmIsDisarmed() throws Exception { // spec MT-7; track record D20
+    void diskNearlyFull_rejectsWritesUntilThereIsSpace() throws Exception { // spec MT-7; track record D20
         var small = new SimulatedDisk();
         disk = small;
         diskReserveBytes = 1 << 20;
@@ -264,16 +264,16 @@ class MemberTest {
         ok(put(api, "baz", "bar"));
 
         small.limitTo(1 << 20);
-        awaitAlarm(api);
+        awaitAlarm(api, true);
         assertEquals(
                 Outcome.failure(EtcdError.NO_SPACE), put(api, "foo", "more").get(20, TimeUnit.SECONDS));
         assertEquals("bar", get(api, "foo").getKvs(0).getValue().toStringUtf8());
         ok(delete(api, "foo"));
         ok(disarm(api));
-        awaitAlarm(api); // too early
+        awaitAlarm(api, true); // too early
 
-        small.limitTo(2 << 20);
-        ok(disarm(api));
+        small.limitTo(256 << 20);
+        awaitAlarm(api, false);
         ok(put(api, "foo", "more"));
         stop(running);
     }

@@ -65,6 +65,8 @@ public final class Actdctl implements Runnable {
         COMMANDS.put("history", HistoryCommand::new);
         COMMANDS.put("diff", DiffCommand::new);
         COMMANDS.put("top", TopCommand::new);
+        COMMANDS.put("usage", UsageCommand::new);
+        COMMANDS.put("quota", QuotaCommands::new);
         COMMANDS.put("lease", LeaseCommands::new);
         COMMANDS.put("lock", LockCommand::new);
         COMMANDS.put("elect", ElectCommand::new);

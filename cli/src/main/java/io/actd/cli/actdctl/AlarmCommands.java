@@ -43,7 +43,7 @@ final class AlarmCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "disarm", description = "Disarms all alarms. For NOSPACE, free up space first.")
+    @Command(name = "disarm", description = "Disarms all alarms. actd clears NOSPACE by itself once there is space.")
     static final class Disarm extends ClientCommand {
         @Override
         int run() {

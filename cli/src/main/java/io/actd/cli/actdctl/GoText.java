@@ -166,4 +166,10 @@ final class GoText {
                             + suffix);
         }
     }
+
+    /** Like {@link #quote}, without the quotation marks. */
+    static String printable(ByteString bytes) {
+        var quoted = quote(bytes);
+        return quoted.substring(1, quoted.length() - 1);
+    }
 }

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.Comparator;
@@ -8,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts keys, bytes and writes per prefix. Not thread-safe. */
+/** Counts keys, bytes and writes per prefix, for servers without the Usage method. Not thread-safe. */
 final class PrefixStats {
     private static final int MAX_PREFIXES = 10_000;
     /** Counts keys without {@code /}, and those of new prefixes when there are too many. */
@@ -20,7 +21,6 @@ final class PrefixStats {
         long keys;
         long bytes;
         long writes;
-        long writtenBytes;
 
         Count(ByteString prefix) {
             this.prefix = prefix;
@@ -77,7 +77,6 @@ final class PrefixStats {
         if (change.getType() != Event.EventType.PUT) return;
         count.keys++;
         count.bytes += bytes(change.getKv());
-        count.writtenBytes += bytes(change.getKv());
     }
 
     /** All prefixes: those with the most writes first, then the largest. */
@@ -89,11 +88,28 @@ final class PrefixStats {
                 .toList();
     }
 
+    /** Returns the counters, whose writes were counted for this many seconds. */
+    UsageReport report(long revision, double seconds) {
+        var rows = sorted().stream()
+                .map(count -> PrefixUsage.newBuilder()
+                        .setPrefix(count.prefix)
+                        .setKeys(count.keys)
+                        .setLiveBytes(count.bytes)
+                        .setHistoryBytes(-1)
+                        .setWritesPerSecond((double) count.writes / seconds)
+                        .build())
+                .toList();
+        var total = PrefixUsage.newBuilder()
+                .setKeys(rows.stream().mapToLong(PrefixUsage::getKeys).sum())
+                .setLiveBytes(rows.stream().mapToLong(PrefixUsage::getLiveBytes).sum())
+                .setWritesPerSecond(rows.stream()
+                        .mapToDouble(PrefixUsage::getWritesPerSecond)
+                        .sum());
+        return new UsageReport(revision, total.build(), rows);
+    }
+
     /** Resets the write counters. */
     void resetWrites() {
-        for (var count : counts.values()) {
-            count.writes = 0;
-            count.writtenBytes = 0;
-        }
+        for (var count : counts.values()) count.writes = 0;
     }
 }

@@ -5,14 +5,18 @@ import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.ProgressBar;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.extension.PrefixUsage;
+import io.actd.protocol.extension.UsageRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Shows live key counts, sizes and write rates by prefix: top [PREFIX].",
             "",
-            "Reads all keys once, then watches for changes. Reads are not counted, because servers do not report them."
+            "actd reports the figures itself. With etcd, top reads all keys once, and then watches for changes."
         },
         footer = {
             "",
@@ -34,6 +38,8 @@ import picocli.CommandLine.Option;
 final class TopCommand extends ClientCommand {
     private static final long PAGE_BYTES = 2 << 20;
     private static final long MAX_PAGE_KEYS = 1000;
+    /** Slows down the refresh for a large store, so that the scans take at most a fifth of a server thread. */
+    private static final int IDLE_PER_BUSY_TIME = 4;
 
     @Option(names = "--depth", description = "number of /-terminated segments per prefix (default ${DEFAULT-VALUE})")
     int depth = 2;
@@ -49,6 +55,8 @@ final class TopCommand extends ClientCommand {
 
     /** Null if reports are printed one after the other. */
     private @Nullable Screen screen;
+
+    private boolean started;
 
     @Override
     int run() {
@@ -71,25 +79,46 @@ final class TopCommand extends ClientCommand {
     }
 
     private void report(RpcClient.Settings settings) {
-        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
-        int given = args.isEmpty() ? 0 : bytes(args.getFirst()).size();
-        boolean started = false;
+        var prefix = bytes(args.isEmpty() ? "" : args.getFirst());
+        long everyNanos = Math.max(1, GoText.duration("interval", interval).toNanos());
         while (!hasQuit()) {
             try (var client = new RpcClient(settings)) {
-                var prefixes = new PrefixStats(given, depth);
-                long revision = readAll(client, range, prefixes);
-                started = true;
-                if (once) {
-                    printStats(prefixes, revision, 0);
-                    return;
-                }
-                follow(client, range, prefixes, revision);
+                if (!poll(client, prefix, everyNanos)) scan(client, prefix, everyNanos);
+                if (once) return;
             } catch (RpcException e) {
                 if (!started || e.code() != RpcException.UNAVAILABLE) throw e;
                 if (screen == null) printError(e.text() + "; retrying");
                 else screen.show(List.of("retrying; press q to quit", e.text()));
             }
         }
+    }
+
+    /** Prints the server's reports. Returns false if it has none, as with etcd. */
+    private boolean poll(RpcClient client, ByteString prefix, long everyNanos) {
+        var order = once ? UsageRequest.Order.LIVE_BYTES : UsageRequest.Order.WRITES;
+        try {
+            while (!hasQuit()) {
+                long startNanos = System.nanoTime();
+                printReport(UsageReport.read(client, prefix, depth, rows, order));
+                if (once) break;
+                TimeUnit.NANOSECONDS.sleep(Math.max(everyNanos, IDLE_PER_BUSY_TIME * (System.nanoTime() - startNanos)));
+            }
+        } catch (InterruptedException e) {
+            if (!hasQuit()) throw new RpcException(RpcException.CANCELLED, "context canceled");
+        } catch (RpcException e) {
+            if (e.code() == RpcException.UNIMPLEMENTED || e.text().equals(EtcdError.NOT_CAPABLE.text())) return false;
+            throw e;
+        }
+        return true;
+    }
+
+    /** Computes the reports in the client. */
+    private void scan(RpcClient client, ByteString prefix, long everyNanos) {
+        var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
+        var prefixes = new PrefixStats(prefix.size(), depth);
+        long revision = readAll(client, range, prefixes);
+        printReport(prefixes.report(revision, 1));
+        if (!once) follow(client, range, prefixes, revision, everyNanos);
     }
 
     /** Counts all keys at one revision, and returns that revision. */
@@ -118,18 +147,16 @@ final class TopCommand extends ClientCommand {
         }
     }
 
-    private void follow(RpcClient client, Range range, PrefixStats prefixes, long from) {
+    private void follow(RpcClient client, Range range, PrefixStats prefixes, long from, long everyNanos) {
         var watch = WatchCreateRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setStartRevision(from + 1)
                 .setPrevKv(true)
                 .setFragment(true);
-        long everyNanos = Math.max(1, GoText.duration("interval", interval).toNanos());
         long revision = from;
         try (var stream = client.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
-            printStats(prefixes, revision, 0);
             for (long printed = System.nanoTime(); !hasQuit(); ) {
                 long left = printed + everyNanos - System.nanoTime();
                 var response = left <= 0 ? null : BackupRecorder.next(stream, left);
@@ -141,63 +168,46 @@ final class TopCommand extends ClientCommand {
                     continue;
                 }
                 long now = System.nanoTime();
-                printStats(prefixes, revision, (now - printed) / 1e9);
+                printReport(prefixes.report(revision, (now - printed) / 1e9));
                 prefixes.resetWrites();
                 printed = now;
             }
         }
     }
 
-    /**
-     * @param seconds the interval over which the writes were counted
-     */
-    private void printStats(PrefixStats prefixes, long revision, double seconds) {
-        var all = prefixes.sorted();
-        double per = seconds > 0 ? 1 / seconds : 0;
-        long keys = all.stream().mapToLong(count -> count.keys).sum();
-        long bytes = all.stream().mapToLong(count -> count.bytes).sum();
-        long writes = all.stream().mapToLong(count -> count.writes).sum();
+    private void printReport(UsageReport report) {
+        started = true;
+        var total = report.total();
         var lines = new ArrayList<String>();
         if (format().equals("simple")) {
             lines.add(String.format(
                     Locale.ROOT,
                     "revision %d, %d keys, %s, %.0f writes/s%s",
-                    revision,
-                    keys,
-                    ByteSizes.text(bytes),
-                    writes * per,
+                    report.revision(),
+                    total.getKeys(),
+                    ByteSizes.text(total.getLiveBytes()),
+                    total.getWritesPerSecond(),
                     screen == null ? "" : "; press q to quit"));
-            lines.add(String.format("%10s %8s %9s %9s  %s", "KEYS", "SIZE", "WRITES/S", "BYTES/S", "PREFIX"));
+            lines.add(UsageCommand.heading("PREFIX"));
         }
-        for (var count : all.subList(0, Math.min(rows, all.size()))) {
-            lines.add(format().equals("simple") ? row(count, per) : json(count, revision, per));
+        for (var usage : report.rows().subList(0, Math.min(rows, report.rows().size()))) {
+            var name = usage.getPrefix().isEmpty() ? "(others)" : GoText.printable(usage.getPrefix());
+            lines.add(format().equals("simple") ? UsageCommand.row(usage, name) : json(usage, report.revision()));
         }
         if (screen != null) screen.show(lines);
         else lines.forEach(this::println);
         flush();
     }
 
-    private static String row(PrefixStats.Count count, double per) {
-        var prefix = count.prefix.isEmpty() ? "(others)" : GoText.quote(count.prefix);
+    private static String json(PrefixUsage usage, long revision) {
         return String.format(
                 Locale.ROOT,
-                "%10d %8s %9.0f %9s  %s",
-                count.keys,
-                ByteSizes.text(count.bytes),
-                count.writes * per,
-                ByteSizes.text((long) (count.writtenBytes * per)),
-                prefix.startsWith("\"") ? prefix.substring(1, prefix.length() - 1) : prefix);
-    }
-
-    private static String json(PrefixStats.Count count, long revision, double per) {
-        return String.format(
-                Locale.ROOT,
-                "{\"revision\":%d,\"prefix\":%s,\"keys\":%d,\"bytes\":%d,\"writesPerSecond\":%.1f,\"bytesPerSecond\":%.0f}",
+                "{\"revision\":%d,\"prefix\":%s,\"keys\":%d,\"bytes\":%d,%s\"writesPerSecond\":%.1f}",
                 revision,
-                GoJson.string(count.prefix.toStringUtf8()),
-                count.keys,
-                count.bytes,
-                count.writes * per,
-                count.writtenBytes * per);
+                GoJson.string(usage.getPrefix().toStringUtf8()),
+                usage.getKeys(),
+                usage.getLiveBytes(),
+                usage.getHistoryBytes() < 0 ? "" : "\"historyBytes\":" + usage.getHistoryBytes() + ",",
+                usage.getWritesPerSecond());
     }
 }

@@ -14,6 +14,7 @@ public final class RpcException extends RuntimeException {
     public static final int CANCELLED = 1;
     public static final int UNKNOWN = 2;
     public static final int DEADLINE_EXCEEDED = 4;
+    public static final int UNIMPLEMENTED = 12;
     public static final int UNAVAILABLE = 14;
 
     static final TlsErrors TLS_ERRORS = new TlsErrors("--cacert", "--cert and --key");

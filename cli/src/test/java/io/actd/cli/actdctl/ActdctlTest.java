@@ -205,15 +205,73 @@ class ActdctlTest {
         tool.run("put", "top/last", "");
         var lines =
                 tool.run("top", "top/", "--depth", "1", "--once").out().lines().toList();
-        assertTrue(lines.getFirst().contains(" 52 keys, 658 B, 0 writes/s"), lines.getFirst());
+        assertTrue(lines.getFirst().contains(" 52 keys, 658 B, "), lines.getFirst());
         assertEquals(
-                List.of(
-                        "        50    640 B         0       0 B  top/a/",
-                        "         1     10 B         0       0 B  top/b/"),
-                lines.subList(2, 4));
+                List.of("50 640 B 0 B top/a/", "1 10 B 0 B top/b/", "1 8 B 0 B top/"),
+                withoutRates(lines.subList(2, 5)));
         assertTrue(tool.run("top", "top/", "--once", "-w", "json")
                 .out()
                 .contains("\"prefix\":\"top/b/c/\",\"keys\":1,\"bytes\":10,"));
+    }
+
+    private static List<String> withoutRates(List<String> rows) {
+        return rows.stream()
+                .map(row -> row.strip().replaceAll(" +(\\d+\\.\\d  )?", " "))
+                .toList();
+    }
+
+    @Test
+    void topWithLeadingSlash_doesNotCountItAsASegment() {
+        tool.run("put", "/registry/pods/default/a", "v");
+        var report = tool.run("top", "--once", "--rows", "1000").out();
+        assertTrue(report.contains("  /registry/pods/\n"), report);
+    }
+
+    @Test
+    void usage_listsTheLargestChildrenAndHotKeys() {
+        tool.run("put", "use/a/1", "v");
+        for (int i = 0; i < 2; i++) tool.run("put", "use/b/1", "value");
+        var lines = withoutRates(tool.run("usage", "use/", "--limit", "1", "--hot-keys", "1")
+                .out()
+                .lines()
+                .toList());
+        assertEquals(
+                List.of(
+                        "KEYS SIZE HISTORY WRITES/S PREFIX",
+                        "1 12 B use/b/",
+                        "1 8 B 0 B (others)",
+                        "2 20 B (total)",
+                        "",
+                        "KEYS SIZE HISTORY WRITES/S HOT KEY",
+                        "1 12 B use/b/1"),
+                lines.stream().map(line -> line.replaceAll("B 2\\d B", "B")).toList());
+    }
+
+    @Test
+    void quota_limitsPutsUntilItIsDeleted() {
+        assertEquals(
+                "Quota of \"lim/\" set\n",
+                tool.run("quota", "set", "lim/", "--max-bytes", "1.5KiB").out());
+        tool.run("put", "lim/a", "v");
+        assertEquals(
+                "1 - 6 B 1.5 kB lim/",
+                tool.run("quota", "list")
+                        .out()
+                        .lines()
+                        .toList()
+                        .getLast()
+                        .strip()
+                        .replaceAll(" +", " "));
+        assertEquals(
+                "Error: actd: quota exceeded: prefix \"lim/\" is limited to 1536 bytes\n",
+                tool.run("put", "lim/b", "v".repeat(1526)).err());
+        assertTrue(tool.run("quota", "set", "lim/").err().contains("needs a positive"));
+        assertTrue(tool.run("quota", "set", "lim/", "--max-bytes", "9999999TiB")
+                .err()
+                .contains("must be a size"));
+        assertTrue(tool.run("quota", "delete", "lim").err().contains("no quota found"));
+        tool.run("quota", "delete", "lim/");
+        assertEquals("OK\n", tool.run("put", "lim/b", "v".repeat(1526)).out());
     }
 
     /** As with {@code actdctl top | head}. */

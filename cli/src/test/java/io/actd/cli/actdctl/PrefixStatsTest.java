@@ -20,8 +20,7 @@ class PrefixStatsTest {
 
     private String counts() {
         return prefixes.sorted().stream()
-                .map(count -> count.prefix.toStringUtf8() + " " + count.keys + " " + count.bytes + " " + count.writes
-                        + " " + count.writtenBytes)
+                .map(count -> count.prefix.toStringUtf8() + " " + count.keys + " " + count.bytes + " " + count.writes)
                 .collect(Collectors.joining("; "));
     }
 
@@ -29,7 +28,7 @@ class PrefixStatsTest {
     void events_adjustCountsByPreviousValue() {
         prefixes.add(kv("/registry/pods/default/a", "1"));
         prefixes.add(kv("plain", "22"));
-        assertEquals("/registry/pods/ 1 25 0 0;  1 7 0 0", counts());
+        assertEquals("/registry/pods/ 1 25 0;  1 7 0", counts());
         prefixes.add(Event.newBuilder()
                 .setKv(kv("/registry/pods/default/a", "333"))
                 .setPrevKv(kv("/registry/pods/default/a", "1"))
@@ -40,8 +39,9 @@ class PrefixStatsTest {
                 .setKv(kv("plain", ""))
                 .setPrevKv(kv("plain", "22"))
                 .build());
-        assertEquals("/registry/pods/ 1 27 1 27; x/ 1 3 1 3;  0 0 1 0", counts());
+        assertEquals("/registry/pods/ 1 27 1; x/ 1 3 1;  0 0 1", counts());
+        assertEquals(1.5, prefixes.report(5, 2).total().getWritesPerSecond());
         prefixes.resetWrites();
-        assertEquals("/registry/pods/ 1 27 0 0; x/ 1 3 0 0;  0 0 0 0", counts());
+        assertEquals("/registry/pods/ 1 27 0; x/ 1 3 0;  0 0 0", counts());
     }
 }

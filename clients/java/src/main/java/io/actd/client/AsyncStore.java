@@ -121,6 +121,21 @@ public final class AsyncStore {
         return toStage(rpc.lease(lease), Function.identity());
     }
 
+    /** {@link Store#usage}. */
+    public CompletionStage<Usage> usage(Usage.Query query) {
+        return toStage(rpc.usage().usage(query), Function.identity());
+    }
+
+    /** {@link Store#setQuota}. */
+    public CompletionStage<Void> setQuota(String prefix, long maxKeys, long maxBytes) {
+        return toStage(rpc.usage().setQuota(prefix, maxKeys, maxBytes), Function.identity());
+    }
+
+    /** {@link Store#quotas}. */
+    public CompletionStage<List<Quota>> quotas() {
+        return toStage(rpc.usage().quotas(), Function.identity());
+    }
+
     /** {@link Store#leases}. */
     public CompletionStage<List<Long>> leases() {
         return toStage(rpc.leases(), Function.identity());

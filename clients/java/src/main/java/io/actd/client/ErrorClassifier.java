@@ -76,6 +76,10 @@ final class ErrorClassifier {
                 text.endsWith("requested lease not found")
                         ? new LeaseNotFoundException(text, code)
                         : new StoreException(text, code);
+            case RESOURCE_EXHAUSTED ->
+                text.startsWith("actd: quota exceeded")
+                        ? new QuotaExceededException(text, code)
+                        : new StoreException(text, code);
             case PERMISSION_DENIED, UNAUTHENTICATED -> new AccessDeniedException(text, code);
             case INVALID_ARGUMENT ->
                 text.contains("authentication failed") || TOKEN_ERRORS.contains(text)

@@ -13,6 +13,11 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.PrefixUsage;
+import io.actd.protocol.extension.QuotaListResponse;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -63,6 +68,9 @@ final class NamespaceInterceptor implements ClientInterceptor {
             case PutRequest put -> add(put);
             case DeleteRangeRequest delete -> add(delete);
             case TxnRequest txn -> add(txn);
+            case UsageRequest usage ->
+                usage.toBuilder().setPrefix(prefix.concat(usage.getPrefix())).build();
+            case QuotaSetRequest quota -> add(quota);
             case WatchRequest watch when watch.hasCreateRequest() -> add(watch);
             default -> message;
         };
@@ -74,6 +82,8 @@ final class NamespaceInterceptor implements ClientInterceptor {
             case PutResponse put -> strip(put);
             case DeleteRangeResponse delete -> strip(delete);
             case TxnResponse txn -> strip(txn);
+            case UsageResponse usage -> strip(usage);
+            case QuotaListResponse quotas -> strip(quotas);
             case WatchResponse watch -> strip(watch);
             case LeaseTimeToLiveResponse lease -> strip(lease);
             default -> message;
@@ -131,6 +141,38 @@ final class NamespaceInterceptor implements ClientInterceptor {
         var result = watch.toBuilder();
         var create = result.getCreateRequestBuilder();
         create.setKey(prefix.concat(create.getKey())).setRangeEnd(end(create.getRangeEnd()));
+        return result.build();
+    }
+
+    private QuotaSetRequest add(QuotaSetRequest request) {
+        var result = request.toBuilder();
+        result.getQuotaBuilder().setPrefix(prefix.concat(request.getQuota().getPrefix()));
+        return result.build();
+    }
+
+    private UsageResponse strip(UsageResponse usage) {
+        var result = usage.toBuilder();
+        strip(result.getTotalBuilder());
+        result.getChildrenBuilderList().forEach(this::strip);
+        result.getHotKeysBuilderList().forEach(this::strip);
+        return result.build();
+    }
+
+    private void strip(PrefixUsage.Builder usage) {
+        usage.setPrefix(usage.getPrefix().substring(prefix.size()));
+    }
+
+    /** Leaves out the quotas outside the namespace. */
+    private QuotaListResponse strip(QuotaListResponse quotas) {
+        var result = quotas.toBuilder().clearQuotas();
+        for (var usage : quotas.getQuotasList()) {
+            var limited = usage.getQuota().getPrefix();
+            if (limited.startsWith(prefix))
+                result.addQuotasBuilder()
+                        .mergeFrom(usage)
+                        .getQuotaBuilder()
+                        .setPrefix(limited.substring(prefix.size()));
+        }
         return result.build();
     }
 

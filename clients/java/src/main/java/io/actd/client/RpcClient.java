@@ -119,6 +119,10 @@ final class RpcClient {
         };
     }
 
+    UsageCalls usage() {
+        return new UsageCalls(calls);
+    }
+
     CompletableFuture<Void> compact(long revision) {
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
         return calls.call(KVGrpc.getCompactMethod(), request, done -> null, Idempotency.AT_MOST_ONCE);

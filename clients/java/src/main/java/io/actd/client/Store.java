@@ -225,6 +225,27 @@ public final class Store implements AutoCloseable {
         return await(rpc.leases());
     }
 
+    /** Reports the keys, bytes and write rates under a prefix, e.g. {@code Usage.of("tenants/")}. Needs actd. */
+    public Usage usage(Usage.Query query) {
+        return await(rpc.usage().usage(query));
+    }
+
+    /**
+     * Limits a prefix, or removes its quota if both limits are 0. A write that would grow it beyond a limit then fails
+     * with {@link QuotaExceededException}. Needs actd, and the role {@code root}.
+     *
+     * @param maxKeys 0 for no limit
+     * @param maxBytes limits {@link Quota#liveBytes}; 0 for no limit
+     */
+    public void setQuota(String prefix, long maxKeys, long maxBytes) {
+        await(rpc.usage().setQuota(prefix, maxKeys, maxBytes));
+    }
+
+    /** Lists the quotas of the prefixes that the user may read, sorted by prefix. Needs actd. */
+    public List<Quota> quotas() {
+        return await(rpc.usage().quotas());
+    }
+
     /** Administers the members of the cluster. */
     public ClusterAdmin cluster() {
         return new ClusterAdmin(calls);

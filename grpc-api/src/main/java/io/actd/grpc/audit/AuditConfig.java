@@ -32,6 +32,12 @@ public record AuditConfig(AuditSink sink, Set<Kind> kinds, List<ByteString> pref
                 case "Lock", "Election" -> LOCK;
                 case "Auth" -> AUTH;
                 case "Cluster", "Maintenance" -> ADMIN;
+                case "Extension" ->
+                    switch (method.getName()) {
+                        case "QuotaSet" -> ADMIN;
+                        case "Undo" -> WRITE;
+                        default -> READ;
+                    };
                 default -> null;
             };
         }

@@ -35,6 +35,11 @@ final class AuditedFields {
             "request_txn",
             "create_request",
             "leader",
+            // usage and quotas
+            "prefix",
+            "quota",
+            "max_keys",
+            "max_bytes",
             // leases, users, roles, members and alarms
             "ID",
             "TTL",
@@ -143,7 +148,7 @@ final class AuditedFields {
             var bytes = (ByteString) message.getField(field.descriptor);
             switch (field.descriptor.getName()) {
                 case "key" -> key = bytes;
-                case "name" -> {
+                case "name", "prefix" -> {
                     key = bytes;
                     rangeEnd = bytes.concat(MAX_BYTE);
                 }

@@ -69,7 +69,8 @@ public record Caller(
         return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
 
-    boolean isPastDeadline() {
+    /** Returns whether the client has stopped waiting. */
+    public boolean isPastDeadline() {
         return deadlineNanos != 0 && System.nanoTime() - deadlineNanos > 0;
     }
 }

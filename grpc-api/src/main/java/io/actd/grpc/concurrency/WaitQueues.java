@@ -243,7 +243,8 @@ public final class WaitQueues {
     private static Message ok(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Success ok -> ok.response();
-            case Outcome.Failure onError -> throw failure(onError.error());
+            case Outcome.Failure onError ->
+                throw onError.detail().isEmpty() ? failure(onError.error()) : new RpcException(GrpcStatus.of(onError));
         };
     }
 

@@ -22,23 +22,29 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code actdpb.Extension}: the methods that only actd has. */
 public final class ExtensionService implements Extension {
+    private final UsageCalls usage;
+
+    /** Creates the service, which delegates each method. */
+    public ExtensionService(UsageCalls usage) {
+        this.usage = usage;
+    }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<UsageResponse> usage(UsageRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return usage.usage(request);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<QuotaSetResponse> quotaSet(QuotaSetRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return usage.quotaSet(request);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<QuotaListResponse> quotaList(QuotaListRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return usage.quotaList(request);
     }
 
     @Override

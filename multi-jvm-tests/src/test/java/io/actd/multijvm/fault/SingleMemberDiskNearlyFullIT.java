@@ -40,7 +40,6 @@ class SingleMemberDiskNearlyFullIT {
             cluster.disarm(member);
             cluster.awaitNoSpaceAlarm(member); // the disk is still nearly full, so the alarm comes back
             cluster.freeDisk(member);
-            client.assertWritesRejected();
             cluster.disarm(member);
             client.writeData();
             client.assertDataPresent();

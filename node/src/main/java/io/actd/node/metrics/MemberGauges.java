@@ -20,6 +20,7 @@ final class MemberGauges {
     private final PeerGauges peers;
     private final AlarmGauges alarms;
     private final MemoryGauges memory;
+    private final QuotaGauges quotas;
     private final AtomicReference<@Nullable MemberApi> member = new AtomicReference<>();
 
     private volatile @Nullable GaugeDataPoint exportedVersion;
@@ -29,6 +30,7 @@ final class MemberGauges {
         this.peers = new PeerGauges(registry);
         this.alarms = new AlarmGauges(registry);
         this.memory = new MemoryGauges(registry);
+        this.quotas = new QuotaGauges(registry);
         registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
                 .set((double) config.storage().quota().backendBytes());
         registry.gauges(
@@ -104,6 +106,7 @@ final class MemberGauges {
         registry.beforeScrape(() -> peers.update(running));
         registry.beforeScrape(() -> alarms.update(running));
         registry.beforeScrape(() -> memory.update(running.memory()));
+        registry.beforeScrape(() -> quotas.update(running.state().quotas()));
     }
 
     /**

@@ -32,12 +32,12 @@ final class IndexBuilder {
      * @param recordBytes 0 for a deletion
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Change(byte[] key, long main, int sub, int recordBytes, long createRevision, long version) {
+    record Change(byte[] key, long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
         private KeyHistory applyTo(@Nullable KeyHistory existing) {
             if (recordBytes == 0) return Objects.requireNonNull(existing).deleted(main, sub);
             return existing == null
-                    ? KeyHistory.loaded(main, sub, recordBytes, createRevision, version)
-                    : existing.putLoaded(main, sub, recordBytes, createRevision, version);
+                    ? KeyHistory.loaded(main, sub, recordBytes, liveBytes, createRevision, version)
+                    : existing.putLoaded(main, sub, recordBytes, liveBytes, createRevision, version);
         }
 
         private int compare(Change other) {
@@ -126,11 +126,11 @@ final class IndexBuilder {
 
     /** Sorted changes with prefix-compressed keys. Reading a run frees its memory. */
     private static final class Run {
-        private static final int MAX_VARINTS_BYTES = 70;
+        private static final int MAX_VARINTS_BYTES = 80;
 
         final Deque<ByteBuffer> chunks = new ArrayDeque<>();
         /** The change that was last written or read. */
-        Change current = new Change(new byte[0], 0, 0, 0, 0, 0);
+        Change current = new Change(new byte[0], 0, 0, 0, 0, 0, 0);
 
         void write(Change change) {
             int different = Arrays.mismatch(current.key, change.key);
@@ -145,6 +145,7 @@ final class IndexBuilder {
             putVarint(out, change.main);
             putVarint(out, change.sub);
             putVarint(out, change.recordBytes);
+            putVarint(out, change.liveBytes);
             putVarint(out, change.createRevision);
             putVarint(out, change.version);
             current = change;
@@ -157,7 +158,13 @@ final class IndexBuilder {
             var key = Arrays.copyOf(current.key, shared + (int) readVarint(in));
             in.get(key, shared, key.length - shared);
             current = new Change(
-                    key, readVarint(in), (int) readVarint(in), (int) readVarint(in), readVarint(in), readVarint(in));
+                    key,
+                    readVarint(in),
+                    (int) readVarint(in),
+                    (int) readVarint(in),
+                    (int) readVarint(in),
+                    readVarint(in),
+                    readVarint(in));
             if (!in.hasRemaining()) chunks.remove();
             return true;
         }

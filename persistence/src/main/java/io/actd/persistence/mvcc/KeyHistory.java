@@ -24,8 +24,10 @@ abstract sealed class KeyHistory {
         private final long version;
         private final int sub;
         private final int recordBytes;
+        private final int liveBytes;
 
-        Single(long main, int sub, int recordBytes, long createRevision, long version) {
+        Single(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
+            this.liveBytes = liveBytes;
             this.main = main;
             this.sub = sub;
             this.recordBytes = recordBytes;
@@ -74,9 +76,14 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion) {
+        int liveBytes() {
+            return liveBytes;
+        }
+
+        @Override
+        KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion) {
             long[] changes = {main, putWord(sub, recordBytes), newMain, word};
-            return new Many(Many.NO_CHUNKS, changes, 0, 2, newCreateRevision, newVersion);
+            return new Many(Many.NO_CHUNKS, changes, 0, 2, newLiveBytes, newCreateRevision, newVersion);
         }
 
         @Override
@@ -113,8 +120,10 @@ abstract sealed class KeyHistory {
         private final long createRevision;
         private final long version;
         private final int size;
+        private final int liveBytes;
 
-        Many(long[][] chunks, long[] changes, int skipped, int size, long createRevision, long version) {
+        Many(long[][] chunks, long[] changes, int skipped, int size, int liveBytes, long createRevision, long version) {
+            this.liveBytes = liveBytes;
             this.chunks = chunks;
             this.skipped = skipped;
             this.changes = changes;
@@ -185,7 +194,12 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion) {
+        int liveBytes() {
+            return liveBytes;
+        }
+
+        @Override
+        KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion) {
             var full = chunks;
             var target = changes;
             int position = inChanges(size);
@@ -200,20 +214,20 @@ abstract sealed class KeyHistory {
             }
             target[2 * position] = newMain;
             target[2 * position + 1] = word;
-            return new Many(full, target, skipped, size + 1, newCreateRevision, newVersion);
+            return new Many(full, target, skipped, size + 1, newLiveBytes, newCreateRevision, newVersion);
         }
 
         @Override
         KeyHistory suffixFrom(int first) {
             if (first == size - 1 && !isTombstone(first)) {
-                return new Single(main(first), sub(first), recordBytes(first), createRevision, version);
+                return new Single(main(first), sub(first), recordBytes(first), liveBytes, createRevision, version);
             }
             int position = inChanges(first);
             // Always a copy, because the writer may be appending to the array.
             var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
-            if (position >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, createRevision, version);
+            if (position >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, liveBytes, createRevision, version);
             var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
-            return new Many(full, rest, (first + skipped) % CHUNK, size - first, createRevision, version);
+            return new Many(full, rest, (first + skipped) % CHUNK, size - first, liveBytes, createRevision, version);
         }
 
         @Override
@@ -248,7 +262,10 @@ abstract sealed class KeyHistory {
     /** Returns the version of the newest key-value, or 0 if the newest change is a tombstone. */
     abstract long version();
 
-    abstract KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion);
+    /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
+    abstract int liveBytes();
+
+    abstract KeyHistory append(long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion);
 
     abstract KeyHistory suffixFrom(int first);
 
@@ -260,30 +277,34 @@ abstract sealed class KeyHistory {
         return (long) sub << 1 | 1;
     }
 
-    static KeyHistory loaded(long main, int sub, int recordBytes, long createRevision, long version) {
-        return new Single(main, sub, recordBytes, createRevision, version);
+    static KeyHistory loaded(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
+        return new Single(main, sub, recordBytes, liveBytes, createRevision, version);
     }
 
     /** Returns the history of a new key; see {@link KeyValueDecoder#baseBytes}. */
-    static KeyHistory created(long main, int sub, int baseBytes) {
-        return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), main, 1);
+    static KeyHistory created(long main, int sub, int baseBytes, int liveBytes) {
+        return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), liveBytes, main, 1);
     }
 
     /** Returns this history with another put; see {@link KeyValueDecoder#baseBytes}. */
-    final KeyHistory put(long main, int sub, int baseBytes) {
+    final KeyHistory put(long main, int sub, int baseBytes, int liveBytes) {
         long created = isLive() ? createRevision() : main;
         long newVersion = version() + 1;
         return append(
-                main, putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)), created, newVersion);
+                main,
+                putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)),
+                liveBytes,
+                created,
+                newVersion);
     }
 
     /** Appends a stored put. Its create revision and version are given, because earlier changes may be compacted. */
-    final KeyHistory putLoaded(long main, int sub, int recordBytes, long createRevision, long version) {
-        return append(main, putWord(sub, recordBytes), createRevision, version);
+    final KeyHistory putLoaded(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version) {
+        return append(main, putWord(sub, recordBytes), liveBytes, createRevision, version);
     }
 
     final KeyHistory deleted(long main, int sub) {
-        return append(main, tombstoneWord(sub), 0, 0);
+        return append(main, tombstoneWord(sub), 0, 0, 0);
     }
 
     /**
@@ -300,7 +321,7 @@ abstract sealed class KeyHistory {
         putVarint(out, recordBytes(0));
         putVarint(out, version());
         putVarint(out, isLive() ? main(0) - createRevision() : main(1) - main(0));
-        if (!isLive()) putVarint(out, sub(1));
+        putVarint(out, isLive() ? recordBytes(0) - liveBytes() : sub(1));
     }
 
     static KeyHistory unpack(ByteBuffer in) {
@@ -309,8 +330,10 @@ abstract sealed class KeyHistory {
         int recordBytes = (int) readVarint(in);
         long version = readVarint(in);
         long distance = readVarint(in);
-        var put = new Single(main, sub, recordBytes, main - distance, version);
-        return version > 0 ? put : put.deleted(main + distance, (int) readVarint(in));
+        int last = (int) readVarint(in);
+        return version > 0
+                ? new Single(main, sub, recordBytes, recordBytes - last, main - distance, version)
+                : new Single(main, sub, recordBytes, 0, 0, 0).deleted(main + distance, last);
     }
 
     static void putVarint(ByteBuffer out, long varint) {

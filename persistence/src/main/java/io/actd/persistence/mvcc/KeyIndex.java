@@ -63,13 +63,14 @@ final class KeyIndex {
      * Adds a put. The array may be retained if the key is new. Writer only.
      *
      * @param baseBytes see {@link KeyValueDecoder#baseBytes}
+     * @param liveBytes see {@link KeyHistory#liveBytes}
      */
-    KeyHistory put(byte[] key, long main, int sub, int baseBytes) {
+    KeyHistory put(byte[] key, long main, int sub, int baseBytes, int liveBytes) {
         return change(
                 key,
                 existing -> existing == null
-                        ? KeyHistory.created(main, sub, baseBytes)
-                        : existing.put(main, sub, baseBytes));
+                        ? KeyHistory.created(main, sub, baseBytes, liveBytes)
+                        : existing.put(main, sub, baseBytes, liveBytes));
     }
 
     /** Adds the deletion of a live key. Writer only. */

@@ -14,6 +14,16 @@ public record KeyRange(ByteString key, ByteString end) {
         return new KeyRange(key, end);
     }
 
+    /** Returns the range of all keys that start with a prefix, which may be empty (spec K-2). */
+    public static KeyRange ofPrefix(ByteString prefix) {
+        int length = prefix.size();
+        while (length > 0 && prefix.byteAt(length - 1) == -1) length--;
+        if (length == 0) return new KeyRange(prefix.isEmpty() ? OPEN_END : prefix, OPEN_END);
+        var end = prefix.substring(0, length).toByteArray();
+        end[length - 1]++;
+        return new KeyRange(prefix, ByteString.copyFrom(end));
+    }
+
     /** Returns true if the range selects only {@code key}. */
     public boolean isSingle() {
         return end.isEmpty();

@@ -57,6 +57,31 @@ final class KeySlice {
         return count;
     }
 
+    /** Returns the smallest live key, or null if there is none. Skips subtrees that have only deleted keys. */
+    byte @Nullable [] firstLiveKey() {
+        return firstLiveKey(index.root());
+    }
+
+    private byte @Nullable [] firstLiveKey(KeyNode node) {
+        if (node.live == 0) return null;
+        switch (node) {
+            case Leaf leaf -> {
+                int end = to == null ? leaf.size() : leaf.lowerBound(to);
+                for (int i = leaf.lowerBound(from); i < end; i++) {
+                    if (leaf.history(i).isLive()) return leaf.key(i);
+                }
+            }
+            case Branch branch -> {
+                int last = to == null ? branch.children.length - 1 : branch.childOf(to);
+                for (int i = branch.childOf(from); i <= last; i++) {
+                    var key = firstLiveKey(branch.children[i]);
+                    if (key != null) return key;
+                }
+            }
+        }
+        return null;
+    }
+
     /** Returns the live key with the greatest create revision below {@code before}, or null if there is none. */
     byte @Nullable [] lastCreatedKey(long before) {
         var search = new Search(before, false);

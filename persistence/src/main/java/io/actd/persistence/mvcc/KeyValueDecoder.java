@@ -38,11 +38,12 @@ final class KeyValueDecoder {
 
     /** The fields of a key-value that loading needs. Never compared. */
     @SuppressWarnings("ArrayRecordComponent")
-    record Metadata(byte[] key, long createRevision, long version, long lease) {}
+    record Metadata(byte[] key, int valueBytes, long createRevision, long version, long lease) {}
 
     /** Decodes a key-value without its value. */
     static Metadata metadata(byte[] record) {
         var key = NO_KEY;
+        int valueBytes = 0;
         long createRevision = 0;
         long version = 0;
         long lease = 0;
@@ -53,6 +54,10 @@ final class KeyValueDecoder {
                     case KeyValue.KEY_FIELD_NUMBER -> key = input.readByteArray();
                     case KeyValue.CREATE_REVISION_FIELD_NUMBER -> createRevision = input.readInt64();
                     case KeyValue.VERSION_FIELD_NUMBER -> version = input.readInt64();
+                    case KeyValue.VALUE_FIELD_NUMBER -> {
+                        valueBytes = input.readRawVarint32();
+                        input.skipRawBytes(valueBytes);
+                    }
                     case KeyValue.LEASE_FIELD_NUMBER -> lease = input.readInt64();
                     default -> input.skipField(tag);
                 }
@@ -60,7 +65,7 @@ final class KeyValueDecoder {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Metadata(key, createRevision, version, lease);
+        return new Metadata(key, valueBytes, createRevision, version, lease);
     }
 
     /** Returns the size of a record without its create revision and version, which only the key's history knows. */

@@ -7,10 +7,14 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +82,7 @@ public final class MvccStore {
     private final OperationCounters operations = new OperationCounters();
     // Covers only bucket {@code key}, because the records of other buckets are few and small.
     private final RecordStats recordStats;
+    private final RecentWrites recentWrites;
     private final Object defragmentLock = new Object();
     private volatile long reclaimedBytes;
     // Monotonic.
@@ -87,6 +92,7 @@ public final class MvccStore {
     private volatile long keyCount;
     // Writer only.
     private boolean writing;
+    private @Nullable SizeListener sizeListener;
 
     private MvccStore(
             BufferedBackend backend,
@@ -102,6 +108,7 @@ public final class MvccStore {
         this.reader = new RangeReader(index, keyValueReader);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
+        this.recentWrites = new RecentWrites(environment.clock());
         this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
         this.compactionContext = new PhysicalCompaction.Context(
                 index, backend, compactions, openReads, recordStats, environment.failpoints());
@@ -293,6 +300,42 @@ public final class MvccStore {
         return history == null || at < 0 || history.isTombstone(at) ? 0 : history.main(at);
     }
 
+    /** Returns the size of one key in the latest index, which includes a write in progress. */
+    public LiveSize liveSize(ByteString key) {
+        var history = index.get(key.toByteArray());
+        return history == null ? LiveSize.ZERO : LiveSize.of(history);
+    }
+
+    /** Like {@link #liveSize}, for each live key of a range in ascending order. */
+    public void forEachLiveSize(KeyRange range, BiConsumer<ByteString, LiveSize> action) {
+        for (var keys = index.slice(range).ascending(); keys.next(); ) {
+            var history = keys.history();
+            if (history.isLive()) action.accept(ByteString.copyFrom(keys.key()), LiveSize.of(history));
+        }
+    }
+
+    /** Sets the listener for the following writes, or removes it. Writer thread only. */
+    public void setSizeListener(@Nullable SizeListener listener) {
+        sizeListener = listener;
+    }
+
+    @Nullable
+    SizeListener sizeListener() {
+        return sizeListener;
+    }
+
+    /**
+     * Measures a prefix from the latest index, so a key that is written meanwhile counts with its old or its new size.
+     * Returns the response without a header.
+     *
+     * @param expired polled during the scan
+     * @throws io.actd.protocol.RequestException {@link EtcdError#DEADLINE_EXCEEDED} once {@code expired} is true
+     */
+    public UsageResponse.Builder usage(UsageRequest request, BooleanSupplier expired) {
+        long compacted = compactedRevision;
+        return new UsageScan(index, request, compacted, recentWrites.window(compacted), expired).run();
+    }
+
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the previous write has not been committed");
@@ -303,6 +346,7 @@ public final class MvccStore {
     void finish(long newRevision, long addedKeys, long addedRecords, long addedBytes) {
         writing = false;
         if (newRevision == revision) return;
+        recentWrites.onWrite(revision);
         recordStats.add(addedRecords, addedBytes);
         long keys = keyCount;
         keyCount = keys + addedKeys;
@@ -494,9 +538,12 @@ public final class MvccStore {
     /**
      * Returns whether compactions have deleted enough since the last {@link #defragment}: at least 16 MiB, and a
      * quarter of the size in use.
+     *
+     * @param outOfSpace lowers the threshold to a twentieth of the size in use
      */
-    public boolean isFragmented() {
-        return recordStats.removedBytes() - reclaimedBytes >= Math.max(MIN_RECLAIMABLE_BYTES, sizeInUseBytes() / 4);
+    public boolean isFragmented(boolean outOfSpace) {
+        long threshold = outOfSpace ? 1 + sizeInUseBytes() / 20 : Math.max(MIN_RECLAIMABLE_BYTES, sizeInUseBytes() / 4);
+        return recordStats.removedBytes() - reclaimedBytes >= threshold;
     }
 
     private void reclaimInChunks(LongConsumer pause) {

@@ -34,6 +34,7 @@ final class StoreLoader {
                 lastMain,
                 RevisionKeys.sub(recordKey),
                 bytes,
+                metadata.key().length + metadata.valueBytes(),
                 metadata.createRevision(),
                 metadata.version()));
         if (metadata.lease() != 0 || leases.size() > 0) leases.put(metadata.key(), metadata.lease());

@@ -30,6 +30,7 @@ final class StoreWriteTxn implements WriteTxn {
     private final RangeReader reader;
     private final BufferedBackend backend;
     private final RecordCache cache;
+    private final @Nullable SizeListener sizeListener;
     private final long beginRevision;
     private final long main;
     private List<Event> events = new ArrayList<>(2);
@@ -49,6 +50,7 @@ final class StoreWriteTxn implements WriteTxn {
         this.reader = reader;
         this.backend = backend;
         this.cache = cache;
+        this.sizeListener = store.sizeListener();
         this.beginRevision = store.revision();
         this.main = beginRevision + 1;
     }
@@ -93,7 +95,9 @@ final class StoreWriteTxn implements WriteTxn {
         putBytes += (long) key.size() + value.size();
         var indexKey = key.toByteArray();
         int sub = nextSub++;
-        var history = index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease));
+        int liveBytes = key.size() + value.size();
+        if (sizeListener != null) sizeListener.onChange(key, store.liveSize(key), LiveSize.ofKey(liveBytes));
+        var history = index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes);
         if (history.version() == 1) addedKeys++;
         var kv = KeyValue.newBuilder()
                 .setKey(key)
@@ -131,6 +135,7 @@ final class StoreWriteTxn implements WriteTxn {
             var indexKey = keys.key();
             var key = ByteString.copyFrom(indexKey);
             int sub = nextSub++;
+            if (sizeListener != null) sizeListener.onChange(key, LiveSize.of(keys.history()), LiveSize.ZERO);
             index.delete(indexKey, main, sub);
             addedKeys--;
             add(
@@ -153,6 +158,7 @@ final class StoreWriteTxn implements WriteTxn {
         checkOpen();
         committed = true;
         store.operations().recordTxn(ranges, puts, deletes, putBytes);
+        if (sizeListener != null) sizeListener.onCommit();
         store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
         return ownRevision();
     }

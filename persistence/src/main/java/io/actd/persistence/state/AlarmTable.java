@@ -4,41 +4,50 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmMember;
-import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The active alarms and the commands that they block (spec MT-1 to MT-8). The key of an alarm's record is the encoded
- * alarm (spec FM-70). Modified by the writer thread, readable from any thread.
+ * alarm (spec FM-70); its value marks an {@link #isAutomatic automatic} alarm.
+ * Modified by the writer thread, readable from any thread.
  */
 final class AlarmTable implements AlarmView {
     private static final byte[] NO_VALUE = {};
+    private static final byte[] AUTOMATIC = {1};
     private static final Comparator<AlarmMember> ORDER = Comparator.comparing(
                     AlarmMember::getMemberID, Long::compareUnsigned)
             .thenComparing(AlarmMember::getAlarmValue);
 
     private final BufferedBackend backend;
+    private final MembershipView cluster;
+    private final Set<AlarmMember> automatic = ConcurrentHashMap.newKeySet();
     /** Sorted, replaced as a whole. */
     private volatile List<AlarmMember> active = List.of();
 
-    private AlarmTable(BufferedBackend backend) {
+    private AlarmTable(BufferedBackend backend, MembershipView cluster) {
+        this.cluster = cluster;
         this.backend = backend;
     }
 
-    static AlarmTable load(BufferedBackend backend) {
-        var table = new AlarmTable(backend);
+    static AlarmTable load(BufferedBackend backend, MembershipView cluster) {
+        var table = new AlarmTable(backend, cluster);
         var records = new ArrayList<AlarmMember>();
-        RecordCodec.forEach(
-                backend,
-                Bucket.ALARM,
-                (key, value) -> records.add(RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM)));
+        RecordCodec.forEach(backend, Bucket.ALARM, (key, value) -> {
+            var alarm = RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM);
+            records.add(alarm);
+            if (Arrays.equals(value, AUTOMATIC)) table.automatic.add(alarm);
+        });
         table.replace(records);
         return table;
     }
@@ -51,6 +60,11 @@ final class AlarmTable implements AlarmView {
     @Override
     public boolean any(AlarmType type) {
         return !active.isEmpty() && !active(type).isEmpty();
+    }
+
+    @Override
+    public boolean isAutomatic(AlarmMember alarm) {
+        return automatic.contains(alarm);
     }
 
     long heapBytes() {
@@ -73,7 +87,13 @@ final class AlarmTable implements AlarmView {
         return any(AlarmType.NOSPACE) && !any(AlarmType.CORRUPT) && SpaceCost.of(request) > 0;
     }
 
-    CommandResult execute(AlarmRequest request, ResponseHeaders headers, MvccStore store) {
+    CommandResult execute(InternalRaftRequest command, ResponseHeaders headers, MvccStore store) {
+        var request = command.getAlarm();
+        var caller = new AuthInfo(
+                command.getHeader().getUsername(), command.getHeader().getAuthRevision());
+        boolean byMember = request.getAlarm() == AlarmType.NOSPACE
+                && caller.equals(AuthInfo.MEMBER)
+                && cluster.allows(Feature.EXTENSIONS);
         var alarm = AlarmMember.newBuilder()
                 .setMemberID(request.getMemberID())
                 .setAlarmValue(request.getAlarmValue())
@@ -81,8 +101,8 @@ final class AlarmTable implements AlarmView {
         List<AlarmMember> result;
         switch (request.getAction()) {
             case GET -> result = ofType(request.getAlarmValue()); // spec MT-2
-            case ACTIVATE -> result = activate(alarm);
-            case DEACTIVATE -> result = deactivate(alarm);
+            case ACTIVATE -> result = activate(alarm, byMember);
+            case DEACTIVATE -> result = byMember && !isAutomatic(alarm) ? List.of() : deactivate(alarm);
             default -> {
                 return CommandResult.failure(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
             }
@@ -93,14 +113,17 @@ final class AlarmTable implements AlarmView {
                 .build());
     }
 
-    /** Spec MT-3. */
-    private List<AlarmMember> activate(AlarmMember alarm) {
+    /** Spec MT-3. An alarm that a client activates is no longer automatic. */
+    private List<AlarmMember> activate(AlarmMember alarm, boolean byMember) {
         if (alarm.getAlarm() == AlarmType.NONE) return List.of();
         if (!active.contains(alarm)) {
-            backend.put(Bucket.ALARM, alarm.toByteArray(), NO_VALUE);
+            backend.put(Bucket.ALARM, alarm.toByteArray(), byMember ? AUTOMATIC : NO_VALUE);
+            if (byMember) automatic.add(alarm);
             var more = new ArrayList<>(active);
             more.add(alarm);
             replace(more);
+        } else if (!byMember && automatic.remove(alarm)) {
+            backend.put(Bucket.ALARM, alarm.toByteArray(), NO_VALUE);
         }
         return List.of(alarm);
     }
@@ -110,6 +133,7 @@ final class AlarmTable implements AlarmView {
         var fewer = new ArrayList<>(active);
         if (!fewer.remove(alarm)) return List.of();
         backend.delete(Bucket.ALARM, alarm.toByteArray());
+        automatic.remove(alarm);
         replace(fewer);
         return List.of(alarm);
     }

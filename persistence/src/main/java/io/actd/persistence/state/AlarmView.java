@@ -11,4 +11,10 @@ public interface AlarmView {
 
     /** Returns whether {@link #active} would return any alarm. */
     boolean any(AlarmType type);
+
+    /**
+     * Returns whether this is an active NOSPACE alarm that a member raised, and may therefore clear. That is false for
+     * the alarms of clients, and for those from etcd's data.
+     */
+    boolean isAutomatic(AlarmMember alarm);
 }

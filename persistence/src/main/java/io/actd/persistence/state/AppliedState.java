@@ -18,6 +18,7 @@ final class AppliedState {
     final MvccStore store;
     final LeaseTable leases;
     final AlarmTable alarms;
+    final QuotaTable quotas;
     final ClusterTable cluster;
     final ClusterExecutor clusterExecutor;
     final CommandExecutor executor;
@@ -34,8 +35,9 @@ final class AppliedState {
         this.leases = LeaseTable.load(backend);
         this.store =
                 MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
-        this.alarms = AlarmTable.load(backend);
+        this.quotas = QuotaTable.load(backend, store);
         this.cluster = ClusterTable.load(backend, options.version());
+        this.alarms = AlarmTable.load(backend, cluster);
         this.consistentIndex = ConsistentIndex.load(backend);
         this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
         this.auth = AuthTable.load(backend);
@@ -43,7 +45,7 @@ final class AppliedState {
         this.tokens = new SimpleTokens(
                 environment.clock(), environment.memory().of(Budget.TOKENS).limitBytes());
         this.executor = new CommandExecutor(
-                new CommandExecutor.Tables(store, leases, alarms, cluster, auth),
+                new CommandExecutor.Tables(store, leases, alarms, cluster, auth, quotas),
                 clusterExecutor,
                 new AuthExecutor(auth, tokens, consistentIndex, store, headers),
                 headers,

@@ -35,6 +35,7 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
     private static boolean needsRoot(InternalRaftRequest command) {
         return command.hasCompaction()
                 || command.hasAlarm()
+                || command.hasQuotaSet()
                 || command.hasAuthEnable()
                 || command.hasAuthDisable()
                 || command.hasAuthUserAdd()

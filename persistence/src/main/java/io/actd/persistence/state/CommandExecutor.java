@@ -9,10 +9,17 @@ import java.util.TreeSet;
 /** Checks alarms and permissions, and dispatches each command to the executor for its kind (spec FM-38). */
 final class CommandExecutor {
     /** The state that commands read and modify. */
-    record Tables(MvccStore store, LeaseTable leases, AlarmTable alarms, ClusterTable cluster, AuthTable auth) {}
+    record Tables(
+            MvccStore store,
+            LeaseTable leases,
+            AlarmTable alarms,
+            ClusterTable cluster,
+            AuthTable auth,
+            QuotaTable quotas) {}
 
     private final MvccStore store;
     private final AlarmTable alarms;
+    private final QuotaTable quotas;
     private final KvExecutor kv;
     private final TxnExecutor txns;
     private final LeaseExecutor leases;
@@ -31,13 +38,14 @@ final class CommandExecutor {
             long minLeaseTtlSeconds) {
         this.store = tables.store();
         this.alarms = tables.alarms();
+        this.quotas = tables.quotas();
         this.leaseView = tables.leases();
         this.authTable = tables.auth();
         this.cluster = cluster;
         this.auth = auth;
         this.headers = headers;
-        this.kv = new KvExecutor(store, tables.leases(), headers);
-        this.txns = new TxnExecutor(store, tables.leases(), kv, headers);
+        this.kv = new KvExecutor(store, tables.leases(), quotas, headers);
+        this.txns = new TxnExecutor(store, tables.leases(), quotas, kv, headers);
         this.leases = new LeaseExecutor(store, tables.leases(), headers, tables.cluster(), minLeaseTtlSeconds);
         this.putOptions = new PutOptionsExecutor(store, tables.leases());
     }
@@ -71,7 +79,8 @@ final class CommandExecutor {
         if (command.hasLeaseRevoke()) return leases.revoke(command.getLeaseRevoke(), command.getLeaseGrantIdsList());
         if (command.hasLeaseCheckpoint())
             return leases.checkpoint(command.getLeaseCheckpoint(), command.getLeaseGrantIdsList());
-        if (command.hasAlarm()) return alarms.execute(command.getAlarm(), headers, store);
+        if (command.hasAlarm()) return alarms.execute(command, headers, store);
+        if (command.hasQuotaSet()) return quotas.set(command.getQuotaSet().getQuota(), headers);
         if (command.hasClusterMemberAttrSet()) return cluster.publish(command.getClusterMemberAttrSet());
         if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());
         if (command.hasDowngradeInfoSet()) return cluster.setDowngrade(command.getDowngradeInfoSet());

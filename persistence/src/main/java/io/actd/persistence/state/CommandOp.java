@@ -17,6 +17,7 @@ final class CommandOp {
         if (command.hasLeaseRevoke()) return "LeaseRevoke";
         if (command.hasLeaseCheckpoint()) return "LeaseCheckpoint";
         if (command.hasAlarm()) return "Alarm";
+        if (command.hasQuotaSet()) return "QuotaSet";
         if (command.hasClusterMemberAttrSet()) return "ClusterMemberAttrSet";
         if (command.hasClusterVersionSet()) return "ClusterVersionSet";
         if (command.hasDowngradeInfoSet()) return "DowngradeInfoSet";

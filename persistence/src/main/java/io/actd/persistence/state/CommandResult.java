@@ -22,6 +22,10 @@ record CommandResult(
         return new CommandResult(Outcome.failure(error), null, null, List.of(), null, false);
     }
 
+    static CommandResult failure(EtcdError error, String detail) {
+        return new CommandResult(new Outcome.Failure(error, detail), null, null, List.of(), null, false);
+    }
+
     static CommandResult success(Message response) {
         return success(response, null);
     }

@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class KvExecutor {
     private final MvccStore store;
     private final LeaseTable leases;
+    private final QuotaTable quotas;
     private final ResponseHeaders headers;
 
-    KvExecutor(MvccStore store, LeaseTable leases, ResponseHeaders headers) {
+    KvExecutor(MvccStore store, LeaseTable leases, QuotaTable quotas, ResponseHeaders headers) {
         this.store = store;
         this.leases = leases;
+        this.quotas = quotas;
         this.headers = headers;
     }
 
@@ -40,6 +42,11 @@ final class KvExecutor {
         if (previous == null && (request.getIgnoreValue() || request.getIgnoreLease())) {
             txn.commit();
             return CommandResult.failure(EtcdError.KEY_NOT_FOUND); // spec P-5, P-6
+        }
+        var overQuota = quotas.isEmpty() ? null : quotas.newCheck().check(request);
+        if (overQuota != null) {
+            txn.commit();
+            return overQuota;
         }
         var reads = new DeferredResponse.Builder();
         put(txn, request, previous, reads);

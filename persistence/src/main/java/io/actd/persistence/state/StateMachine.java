@@ -6,11 +6,13 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.extension.QuotaUsage;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,6 +245,11 @@ public final class StateMachine implements AutoCloseable {
     /** Returns the alarms of the current store. Do not keep the result. */
     public AlarmView alarms() {
         return current.get().alarms;
+    }
+
+    /** Returns the quotas with their usage, in the order of their prefixes. */
+    public List<QuotaUsage> quotas() {
+        return current.get().quotas.list();
     }
 
     /** Returns the current users, roles and permissions. */

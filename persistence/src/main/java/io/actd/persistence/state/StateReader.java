@@ -1,5 +1,6 @@
 package io.actd.persistence.state;
 
+import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
@@ -14,7 +15,12 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.QuotaListResponse;
+import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.extension.UsageResponse;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +36,23 @@ public final class StateReader {
     StateReader(CurrentState current, ResponseHeaders headers) {
         this.current = current;
         this.headers = headers;
+    }
+
+    /** Serves a valid Usage request; see {@link MvccStore#usage}. It may scan the whole key index. */
+    public UsageResponse usage(UsageRequest request, BooleanSupplier expired) {
+        var store = current.get().store;
+        var header = headers.at(store.revision());
+        return store.usage(request, expired).setHeader(header).build();
+    }
+
+    /** Returns the response to QuotaList, with the quotas whose prefixes the filter accepts. */
+    public QuotaListResponse quotas(Predicate<ByteString> prefixes) {
+        var state = current.get();
+        var response = QuotaListResponse.newBuilder().setHeader(headers.at(state.store.revision()));
+        for (var usage : state.quotas.list()) {
+            if (prefixes.test(usage.getQuota().getPrefix())) response.addQuotas(usage);
+        }
+        return response.build();
     }
 
     /** Serves a Range from the current state (spec store.md). */

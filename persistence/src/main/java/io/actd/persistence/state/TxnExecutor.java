@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class TxnExecutor {
     private final MvccStore store;
     private final LeaseTable leases;
+    private final QuotaTable quotas;
     private final KvExecutor kv;
     private final ResponseHeaders headers;
 
-    TxnExecutor(MvccStore store, LeaseTable leases, KvExecutor kv, ResponseHeaders headers) {
+    TxnExecutor(MvccStore store, LeaseTable leases, QuotaTable quotas, KvExecutor kv, ResponseHeaders headers) {
         this.store = store;
         this.leases = leases;
+        this.quotas = quotas;
         this.kv = kv;
         this.headers = headers;
     }
@@ -42,6 +44,11 @@ final class TxnExecutor {
         if (error != null) {
             txn.commit();
             return CommandResult.failure(error);
+        }
+        var overQuota = quotas.isEmpty() ? null : quotas.newCheck().check(path);
+        if (overQuota != null) {
+            txn.commit();
+            return overQuota;
         }
         var execution = new Execution(before.revision(), txn);
         var response = execution.execute(path);

@@ -40,6 +40,7 @@ final class KeyIndexMemoryTest {
                             .array(),
                     i + 2,
                     0,
+                    0,
                     0);
         }
         return index;

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
@@ -22,6 +23,8 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
+import io.actd.raft.Entry;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,33 @@ class AlarmTest {
         assertEquals(List.of(), ask(AlarmAction.DEACTIVATE, 1, AlarmType.NONE));
         assertEquals(List.of(alarm(1, AlarmType.NOSPACE)), ask(AlarmAction.DEACTIVATE, 1, AlarmType.NOSPACE));
         assertFalse(machine.state().alarms().any(AlarmType.NONE));
+    }
+
+    @Test
+    void memberDeactivatesNoSpace_alarmOfAClientStays() {
+        machine.apply(command()
+                .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(ServerVersion.CURRENT.toString())));
+        ask(AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE);
+        for (long id = 1; id <= 3; id++) askAsMember(AlarmAction.ACTIVATE, id);
+        ask(AlarmAction.ACTIVATE, 2, AlarmType.NOSPACE);
+        machine.reopen();
+        for (long id = 1; id <= 3; id++) askAsMember(AlarmAction.DEACTIVATE, id);
+        assertEquals(
+                List.of(alarm(1, AlarmType.NOSPACE), alarm(2, AlarmType.NOSPACE)),
+                ask(AlarmAction.GET, 0, AlarmType.NONE));
+    }
+
+    private void askAsMember(AlarmAction action, long memberId) {
+        var request = AlarmRequest.newBuilder()
+                .setAction(action)
+                .setMemberID(memberId)
+                .setAlarm(AlarmType.NOSPACE);
+        machine.apply(
+                Entry.Type.NORMAL,
+                Command.of(command()
+                        .setHeader(Command.internalHeader(1))
+                        .setAlarm(request)
+                        .build()));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.actd.persistence.state.LeaseView.LeaseInfo;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.extension.QuotaUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ public final class EmbeddedServer {
         return node.member().state().appliedIndex();
     }
 
-    /** The membership, the alarms and whether authentication is enabled, as a text to compare. */
+    /** The membership, the alarms, the quotas and whether authentication is enabled, as a text to compare. */
     public String administrativeState() {
         var state = node.member().state();
         var members = state.members().all().stream()
@@ -84,7 +85,8 @@ public final class EmbeddedServer {
                 .sorted()
                 .toList();
         return members + " " + state.alarms().any(AlarmType.NOSPACE) + " "
-                + state.alarms().any(AlarmType.CORRUPT) + " " + state.auth().enabled();
+                + state.alarms().any(AlarmType.CORRUPT) + " " + state.auth().enabled() + " "
+                + state.quotas().stream().map(QuotaUsage::getQuota).toList();
     }
 
     /** With {@code true}, drops all messages from and to other members; with {@code false}, stops doing so. */

@@ -1,0 +1,168 @@
+package io.actd.persistence.state;
+
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.everything;
+import static io.actd.persistence.state.TestRequests.op;
+import static io.actd.persistence.state.TestRequests.put;
+import static io.actd.persistence.state.TestRequests.txn;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.mvcc.LiveSize;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.PutOptions;
+import io.actd.protocol.extension.Quota;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.QuotaUsage;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Quotas of prefixes. */
+class QuotaTest {
+    private final StateMachineFixture machine = new StateMachineFixture();
+
+    @AfterEach
+    void close() {
+        machine.close();
+    }
+
+    private ApplyResult set(String prefix, long maxKeys, long maxBytes) {
+        var quota =
+                Quota.newBuilder().setPrefix(bytes(prefix)).setMaxKeys(maxKeys).setMaxBytes(maxBytes);
+        return machine.apply(command().setQuotaSet(QuotaSetRequest.newBuilder().setQuota(quota)));
+    }
+
+    private void assertExceeded(String detail, InternalRaftRequest.Builder command) {
+        long revision = machine.state().store().revision();
+        assertEquals(
+                new Outcome.Failure(EtcdError.QUOTA_EXCEEDED, detail),
+                machine.apply(command).outcome());
+        assertEquals(revision, machine.state().store().revision());
+    }
+
+    @Test
+    void nestedQuotas_eachLimitApplies() {
+        set("t/", 2, 0);
+        set("t/a/", 0, 10);
+        machine.put("t/a/1", "12345");
+        assertExceeded("prefix \"t/a/\" is limited to 10 bytes", command().setPut(put("t/a/1", "123456")));
+        machine.put("t/b", "123456");
+        assertExceeded("prefix \"t/\" is limited to 2 keys", command().setPut(put("t/c", "")));
+        machine.put("u", "");
+        set("t/", 0, 0);
+        machine.reopen();
+        machine.put("t/c", "");
+        assertExceeded("prefix \"t/a/\" is limited to 10 bytes", command().setPut(put("t/a/2", "")));
+    }
+
+    @Test
+    void usageAboveTheLimit_writesThatDoNotGrowPass() {
+        machine.grant(1, 60);
+        machine.put("a", "12345");
+        machine.put("b", "12345");
+        set("", 1, 1);
+        machine.put(put("a", "54321").setLease(1));
+        machine.put(put("b", "").setIgnoreValue(true).setLease(1));
+        machine.txn(txn(op(put("c", "1234")), op(delete("a"))));
+        assertExceeded("prefix \"\" is limited to 1 byte", command().setPut(put("c", "12345")));
+    }
+
+    @Test
+    void overlappingDeletes_countEachKeyOnce() {
+        machine.put("a", "");
+        machine.put("b", "");
+        set("", 2, 0);
+        var replace =
+                txn(op(delete("b")), op(delete("a", "c")), op(delete("a", "d")), op(put("x", "")), op(put("y", "")));
+        assertExceeded(
+                "prefix \"\" is limited to 2 keys",
+                command().setTxn(replace.clone().addSuccess(op(put("z", "")))));
+        machine.txn(replace);
+    }
+
+    @Test
+    void sequentialPutWithTtl_isJudgedByItsFinalKeyAndLeavesNoLease() {
+        machine.put("q/", "");
+        set("q/", 1, 0);
+        var options =
+                PutOptions.newBuilder().setSequential(true).setTtlSeconds(60).setLeaseId(7);
+        assertExceeded(
+                "prefix \"q/\" is limited to 1 key",
+                command().setPut(put("q/", "")).setPutOptions(options));
+        assertNull(machine.state().leases().find(7));
+    }
+
+    @Test
+    void invalidOrTooManyQuotas_areRejected() {
+        assertEquals(EtcdError.INVALID_QUOTA, errorOf(set("a", -1, 0)));
+        assertEquals(EtcdError.INVALID_QUOTA, errorOf(set("a".repeat(QuotaTable.MAX_PREFIX_BYTES + 1), 1, 0)));
+        for (int i = 0; i < QuotaTable.MAX_QUOTAS; i++) set("p" + i, 1, 0);
+        assertEquals(EtcdError.TOO_MANY_QUOTAS, errorOf(set("a", 1, 0)));
+        assertInstanceOf(Outcome.Success.class, set("p0", 2, 0).outcome());
+    }
+
+    /** Each rejected write is repeated on a copy of the store without quotas, to see what it would have done. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void randomCommands_verdictsAndCountersEqualAFullScan(long seed) {
+        var random = new RandomCommands(seed);
+        var accepted = new ArrayList<InternalRaftRequest>();
+        int rejections = 0;
+        for (int step = 0; step < 400; step++) {
+            if (random.below(10) == 0)
+                set(
+                        List.of("", "", "a", "c", "h").get(random.below(5)),
+                        random.below(5),
+                        random.below(2) * random.below(16));
+            if (random.below(20) == 0) machine.flush();
+            if (random.below(40) == 0) machine.crash();
+            var before = machine.state().quotas();
+            var command = random.next(machine.state().store().revision()).build();
+            if (machine.apply(command.toBuilder()).outcome() instanceof Outcome.Failure failure
+                    && failure.error() == EtcdError.QUOTA_EXCEEDED) {
+                rejections++;
+                try (var unlimited = new StateMachineFixture()) {
+                    accepted.forEach(earlier -> unlimited.apply(earlier.toBuilder()));
+                    unlimited.apply(command.toBuilder());
+                    assertTrue(grewBeyondALimit(before, unlimited), command::toString);
+                }
+            } else {
+                accepted.add(command);
+                assertFalse(grewBeyondALimit(before, machine), command::toString);
+            }
+            for (var usage : machine.state().quotas()) {
+                assertEquals(scan(machine, usage.getQuota()), new LiveSize(usage.getKeys(), usage.getLiveBytes()));
+            }
+        }
+        assertTrue(rejections > 5, rejections + " rejections");
+    }
+
+    private static boolean grewBeyondALimit(List<QuotaUsage> before, StateMachineFixture after) {
+        return before.stream().anyMatch(usage -> {
+            var quota = usage.getQuota();
+            var size = scan(after, quota);
+            return (quota.getMaxKeys() > 0 && size.keys() > Math.max(usage.getKeys(), quota.getMaxKeys()))
+                    || (quota.getMaxBytes() > 0 && size.bytes() > Math.max(usage.getLiveBytes(), quota.getMaxBytes()));
+        });
+    }
+
+    private static LiveSize scan(StateMachineFixture store, Quota quota) {
+        return store.range(everything()).getKvsList().stream()
+                .filter(kv -> kv.getKey().startsWith(quota.getPrefix()))
+                .map(kv ->
+                        LiveSize.ofKey((long) kv.getKey().size() + kv.getValue().size()))
+                .reduce(LiveSize.ZERO, LiveSize::plus);
+    }
+}
