@@ -2,18 +2,35 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.PutMetadata;
+import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.QuotaListRequest;
+import io.grpc.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "put",
         description = "Puts a key: put KEY VALUE. Reads the value from standard input if it is omitted.",
-        footer = {"", "Examples:", "  actdctl put greeting hello", "  actdctl put config < config.json"})
+        footer = {
+            "",
+            "Examples:",
+            "  actdctl put greeting hello",
+            "  actdctl put config < config.json",
+            "  actdctl put cache/rates 1.07 --ttl 30s",
+            "  actdctl put jobs/ resize --sequential"
+        })
 final class PutCommand extends ClientCommand {
 
     @Option(names = "--lease", description = "ID of the lease to attach, in hexadecimal")
@@ -28,7 +45,20 @@ final class PutCommand extends ClientCommand {
     @Option(names = "--ignore-lease", description = "keeps the current lease")
     boolean ignoreLease;
 
-    PutRequest request(boolean mayRead) {
+    @Option(names = "--ttl", description = "deletes the key after this time, e.g. 30s or 5m (only actd)")
+    @Nullable
+    String ttl;
+
+    @Option(names = "--sequential", description = "appends the revision to the key, and prints the key (only actd)")
+    boolean sequential;
+
+    /** Returns the put for a line of a transaction, which cannot have options of its own. */
+    PutRequest txnRequest() {
+        if (ttl != null || sequential) throw badArguments("--ttl and --sequential are not supported in a txn");
+        return request(false);
+    }
+
+    private PutRequest request(boolean mayRead) {
         if (args.isEmpty()) throw missing();
         if (ignoreValue && args.size() > 1)
             throw badArguments("put command needs only 1 argument when 'ignore-value' is set");
@@ -61,14 +91,50 @@ final class PutCommand extends ClientCommand {
     @Override
     int run() {
         requireFormat("simple", "json", "protobuf", "fields");
-        return print(call(KVGrpc.getPutMethod(), request(true)));
+        var request = request(true);
+        var headers = new ArrayList<String>();
+        if (ttl != null) headers.addAll(List.of(PutMetadata.TTL, Long.toString(seconds(ttl))));
+        if (sequential) headers.addAll(List.of(PutMetadata.SEQUENTIAL, "true"));
+        if (!headers.isEmpty()) requireActd();
+        var response = client().call(
+                        KVGrpc.getPutMethod(),
+                        request,
+                        client().settings().callTimeout(),
+                        headers.toArray(String[]::new));
+        if (!sequential) return print(response);
+        var key =
+                SequentialKeys.name(request, response.getHeader().getRevision()).getKey();
+        return print(response, () -> bytes(key));
+    }
+
+    /** Rounds up to seconds. A bare number is in seconds, as for {@code lease grant}. */
+    private static long seconds(String text) {
+        var duration = GoText.duration("--ttl", text.matches("[0-9]+") ? text + "s" : text);
+        if (!duration.isPositive()) throw badArguments("--ttl must be positive");
+        return duration.plusNanos(999_999_999).toSeconds();
+    }
+
+    /** etcd would ignore the metadata and write a plain key. Only actd knows the extension service. */
+    private void requireActd() {
+        try {
+            call(ExtensionGrpc.getQuotaListMethod(), QuotaListRequest.getDefaultInstance());
+        } catch (RpcException e) {
+            if (e.code() == Status.Code.UNIMPLEMENTED.value())
+                throw CommandException.error("the server does not support --ttl and --sequential: they need actd");
+            // The put itself waits until a new cluster has decided its version.
+            if (!e.text().equals(EtcdError.NOT_CAPABLE.text())) throw e;
+        }
     }
 
     int print(PutResponse response) {
+        return print(response, () -> println("OK"));
+    }
+
+    private int print(PutResponse response, Runnable firstLine) {
         return printFormatted(
                 response,
                 () -> {
-                    println("OK");
+                    firstLine.run();
                     if (response.hasPrevKv()) printKeyValue(response.getPrevKv(), false);
                 },
                 () -> {

@@ -138,7 +138,7 @@ final class TxnCommand extends ClientCommand {
                             .build();
                 case "put" ->
                     RequestOp.newBuilder()
-                            .setRequestPut(parse(new PutCommand(), rest).request(false))
+                            .setRequestPut(parse(new PutCommand(), rest).txnRequest())
                             .build();
                 case "del" ->
                     RequestOp.newBuilder()

@@ -70,9 +70,13 @@ public final class RpcClient implements AutoCloseable {
         return call(method, request, settings.callTimeout);
     }
 
-    /** Calls a unary method with the given timeout; zero for none. */
-    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        try (var stream = open(method, timeout)) {
+    /**
+     * Calls a unary method with the given timeout; zero for none.
+     *
+     * @param headers alternating names and values
+     */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout, String... headers) {
+        try (var stream = open(method, timeout, headers)) {
             stream.send(request, true);
             long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
             var response = stream.next(nanos);

@@ -90,6 +90,22 @@ class ActdctlTest {
     }
 
     @Test
+    void sequentialPutWithTtl_printsTheKeyAndGrantsALease() {
+        var key = tool.run("put", "jobs/", "resize", "--sequential", "--ttl", "90.5s")
+                .out()
+                .strip();
+        assertTrue(key.matches("jobs/[0-9]{19}"), key);
+        var lease = tool.run("get", key, "-w", "fields", "--hex").out().replaceAll("(?s).*\"Lease\" : (\\w+).*", "$1");
+        assertTrue(tool.run("lease", "timetolive", lease).out().contains("TTL(91s)"));
+        assertEquals("OK\n", tool.run("put", key, "again", "--ttl", "600").out());
+        assertEquals(128, tool.run("put", key, "never", "--ttl", "0").exitCode());
+        assertEquals(
+                128,
+                tool.runWith("\nput " + key + " never --ttl 5s\n\n\n", "txn").exitCode());
+        assertEquals("1\n", tool.run("del", key).out());
+    }
+
+    @Test
     void history_listsAllVersions() {
         for (var value : List.of("one", "two", "three")) tool.run("put", "versioned", value);
         assertEquals(
