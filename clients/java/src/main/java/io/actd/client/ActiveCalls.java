@@ -5,6 +5,7 @@ import io.actd.client.Settings.Login;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Set;
@@ -55,7 +56,17 @@ final class ActiveCalls {
 
     <Q, A, R> Call<Q, A, R> call(
             MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Idempotency effect, Duration timeout) {
-        var call = new Call<>(this, method, request, result, effect, timeout);
+        return call(method, request, result, effect, timeout, new Metadata());
+    }
+
+    <Q, A, R> Call<Q, A, R> call(
+            MethodDescriptor<Q, A> method,
+            Q request,
+            Function<A, R> result,
+            Idempotency effect,
+            Duration timeout,
+            Metadata headers) {
+        var call = new Call<>(this, method, request, result, effect, timeout, headers);
         running.add(call);
         if (closed) {
             remove(call);

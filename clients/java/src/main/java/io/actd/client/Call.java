@@ -51,6 +51,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
     private final Q request;
+    private final Metadata requestHeaders;
     private final Function<A, R> result;
     private final Idempotency idempotency;
     private final Interception interception;
@@ -77,10 +78,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             Q request,
             Function<A, R> result,
             Idempotency idempotency,
-            Duration timeout) {
+            Duration timeout,
+            Metadata requestHeaders) {
         this.calls = calls;
         this.method = method;
         this.request = request;
+        this.requestHeaders = requestHeaders;
         this.result = result;
         this.idempotency = idempotency;
         this.interception =
@@ -315,6 +318,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             boolean started = false;
             try {
                 var headers = headers(token, ProtoConverter.needsLeader(request));
+                headers.merge(requestHeaders);
                 interception.addHeadersTo(headers);
                 call.start(this, headers);
                 started = true;

@@ -1,5 +1,6 @@
 package io.actd.client;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -100,8 +101,41 @@ public sealed interface Op {
      *
      * @param lease the ID of the lease to attach the key to; 0 for none
      * @param previous whether the result contains the previous key-value
+     * @param ttl the time after which the key is deleted; zero for none
+     * @param sequential whether the server appends the revision to the key
      */
-    record Put(Bytes key, Bytes value, long lease, boolean previous) implements Op {
+    record Put(Bytes key, Bytes value, long lease, boolean previous, Duration ttl, boolean sequential) implements Op {
+        /** Rejects a negative TTL with an {@link IllegalArgumentException}. */
+        public Put {
+            if (ttl.isNegative()) throw new IllegalArgumentException("the TTL must not be negative: " + ttl);
+        }
+
+        /** A put without a TTL or a sequential key. */
+        public Put(Bytes key, Bytes value, long lease, boolean previous) {
+            this(key, value, lease, previous, Duration.ZERO, false);
+        }
+
+        /**
+         * Deletes the key after this time, unless it is written again. Cannot be combined with a lease, and all puts of a
+         * transaction must have the same TTL. Only actd supports this: with etcd, the call fails and writes nothing.
+         *
+         * @param ttl rounded up to seconds; the store may grant more
+         * @throws IllegalArgumentException if {@code ttl} is not positive
+         */
+        public Put withTtl(Duration ttl) {
+            if (!ttl.isPositive()) throw new IllegalArgumentException("the TTL must be positive: " + ttl);
+            return new Put(key, value, lease, previous, ttl, sequential);
+        }
+
+        /**
+         * Makes the server append the revision to the key, in 19 digits; {@link Result.PutResult#key} has the complete key.
+         * In a transaction, all puts or none must be sequential. Only actd supports this: with etcd, the call fails and
+         * writes nothing.
+         */
+        public Put withSequentialKey() {
+            return new Put(key, value, lease, previous, ttl, true);
+        }
+
         /** Attaches the key to the session's lease, so that it is deleted when the lease expires or is revoked. */
         public Put withSession(Session session) {
             return withLease(session.lease());
@@ -109,12 +143,12 @@ public sealed interface Op {
 
         /** Attaches the key to a lease, for example one from {@link Store#grantLease}. */
         public Put withLease(long lease) {
-            return new Put(key, value, lease, previous);
+            return new Put(key, value, lease, previous, ttl, sequential);
         }
 
         /** Requests the previous key-value in the result. */
         public Put withPrevious() {
-            return new Put(key, value, lease, true);
+            return new Put(key, value, lease, true, ttl, sequential);
         }
     }
 

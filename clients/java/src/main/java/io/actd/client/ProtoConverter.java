@@ -22,6 +22,7 @@ import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Converts between the types of this package and etcd's protobuf messages. */
 final class ProtoConverter {
@@ -155,8 +156,9 @@ final class ProtoConverter {
                 keyValues, response.getCount(), response.getHeader().getRevision());
     }
 
-    static Result.PutResult putResult(PutResponse response) {
+    static Result.PutResult putResult(PutRequest request, PutResponse response) {
         return new Result.PutResult(
+                bytes(request.getKey()),
                 response.hasPrevKv() ? keyValue(response.getPrevKv()) : null,
                 response.getHeader().getRevision());
     }
@@ -168,19 +170,21 @@ final class ProtoConverter {
                 response.getDeleted(), previous, response.getHeader().getRevision());
     }
 
-    static Result.TxnResult txnResult(TxnResponse response) {
-        var results =
-                response.getResponsesList().stream().map(ProtoConverter::result).toList();
+    static Result.TxnResult txnResult(TxnRequest request, TxnResponse response) {
+        var ops = response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
+        var results = IntStream.range(0, response.getResponsesCount())
+                .mapToObj(i -> result(ops.get(i), response.getResponses(i)))
+                .toList();
         return new Result.TxnResult(
                 response.getSucceeded(), results, response.getHeader().getRevision());
     }
 
-    private static Result result(ResponseOp response) {
+    private static Result result(RequestOp request, ResponseOp response) {
         return switch (response.getResponseCase()) {
             case RESPONSE_RANGE -> getResult(response.getResponseRange());
-            case RESPONSE_PUT -> putResult(response.getResponsePut());
+            case RESPONSE_PUT -> putResult(request.getRequestPut(), response.getResponsePut());
             case RESPONSE_DELETE_RANGE -> deleteResult(response.getResponseDeleteRange());
-            case RESPONSE_TXN -> txnResult(response.getResponseTxn());
+            case RESPONSE_TXN -> txnResult(request.getRequestTxn(), response.getResponseTxn());
             case RESPONSE_NOT_SET -> throw new IllegalStateException("empty response in a transaction");
         };
     }

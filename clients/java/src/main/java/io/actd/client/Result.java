@@ -30,9 +30,10 @@ public sealed interface Result {
     /**
      * The result of a put.
      *
+     * @param key the key that was written, with its suffix if it is sequential
      * @param previous the key-value before the write; null if the key was new or the request did not ask for it
      */
-    record PutResult(@Nullable KeyValue previous, long revision) implements Result {}
+    record PutResult(Bytes key, @Nullable KeyValue previous, long revision) implements Result {}
 
     /**
      * The result of a delete.

@@ -28,11 +28,13 @@ final class RpcClient {
     private static final int PAGE_SIZE = 1_000;
 
     private final ActiveCalls calls;
+    private final PutCalls puts;
     /** The sessions that are not lost. Closing the client marks them as lost, which notifies their listeners. */
     final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
     RpcClient(ActiveCalls calls) {
         this.calls = calls;
+        this.puts = new PutCalls(calls);
     }
 
     CompletableFuture<Result.GetResult> get(Op.Get get) {
@@ -88,8 +90,7 @@ final class RpcClient {
     }
 
     CompletableFuture<Result.PutResult> put(Op.Put put) {
-        return calls.call(
-                KVGrpc.getPutMethod(), ProtoConverter.put(put), ProtoConverter::putResult, Idempotency.AT_MOST_ONCE);
+        return puts.put(put);
     }
 
     CompletableFuture<Result.DeleteResult> delete(Op.Delete delete) {
@@ -104,8 +105,7 @@ final class RpcClient {
         var idempotency = isReadOnly(txn)
                 ? Idempotency.READ_ONLY
                 : idempotent ? Idempotency.IDEMPOTENT : Idempotency.AT_MOST_ONCE;
-        return calls.call(
-                KVGrpc.getTxnMethod(), ProtoConverter.txn(txn), ProtoConverter::txnResult, idempotency, timeout);
+        return puts.commit(txn, idempotency, timeout);
     }
 
     private static boolean isReadOnly(Op op) {

@@ -70,7 +70,11 @@ public final class Transaction<R> {
         return new Transaction<>(txn, idempotent, timeout, commit);
     }
 
-    /** Sends the transaction. */
+    /**
+     * Sends the transaction.
+     *
+     * @throws IllegalArgumentException if its puts differ in their TTL, or only some have a sequential key
+     */
     public R commit() {
         return commit.commit(txn, idempotent, timeout);
     }

@@ -38,6 +38,41 @@ class StoreTest extends ServerTest {
     }
 
     @Test
+    void putWithTtlAndSequentialKey_worksOnlyWithActd() {
+        var job = put("jobs/", "v").withSequentialKey().withTtl(Duration.ofMillis(90_500));
+        try (var shop = Store.connect(store.settings().withNamespace("shop/"))) {
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> shop.when().then(job, put("plain", "v")).commit());
+            if (target == ServerUnderTest.ETCD) {
+                var rejected = assertThrows(StoreException.class, () -> shop.put(job));
+                assertTrue(rejected.getMessage().endsWith("they need actd"), rejected::getMessage);
+                assertEquals(0, shop.get(get(prefix("jobs/"))).count());
+                return;
+            }
+            var first = shop.put(job);
+            assertEquals("jobs/%019d".formatted(first.revision()), first.key().toString());
+            long lease = store.get("shop/" + first.key()).orElseThrow().lease();
+            assertEquals(
+                    Duration.ofSeconds(91), store.lease(lease).orElseThrow().grantedTtl());
+
+            var keys = new ArrayList<>(List.of(first.key()));
+            for (var result : shop.when(key("none").exists())
+                    .then(job)
+                    .otherwise(job, job)
+                    .commit()
+                    .results()) keys.add(((Result.PutResult) result).key());
+            assertEquals(
+                    keys,
+                    shop.getAll(prefix("jobs/")).keyValues().stream()
+                            .map(KeyValue::key)
+                            .toList());
+            assertEquals(3, shop.delete(delete(prefix("jobs/"))).count());
+            assertTrue(store.lease(lease).isEmpty());
+        }
+    }
+
+    @Test
     void transaction_runsThenOrOtherwise() {
         long seen = store.put("stock/7", "12");
         var sale = store.when(key("stock/7").hasModRevision(seen))
