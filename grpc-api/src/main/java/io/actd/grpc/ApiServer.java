@@ -25,6 +25,7 @@ import io.actd.grpc.service.KvService;
 import io.actd.grpc.service.LeaseService;
 import io.actd.grpc.service.MaintenanceService;
 import io.actd.grpc.service.Proposer;
+import io.actd.grpc.service.TimeTravel;
 import io.actd.grpc.service.UsageCalls;
 import io.actd.grpc.stream.WatchService;
 import io.actd.grpc.transport.ClientPort;
@@ -132,7 +133,10 @@ public final class ApiServer {
         table.add(Auth.description, new AuthService(member, member, proposer, access, config.auth()));
         table.add(Lock.description, new LockService(waitQueues));
         table.add(Election.description, new ElectionService(waitQueues, watches));
-        table.add(Extension.description, new ExtensionService(new UsageCalls(member, proposer, access)));
+        table.add(
+                Extension.description,
+                new ExtensionService(
+                        new UsageCalls(member, proposer, access), new TimeTravel(member, proposer, access)));
         table.add(Health.description, new HealthService(serving));
         return table;
     }

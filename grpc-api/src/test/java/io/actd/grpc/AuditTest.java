@@ -27,6 +27,7 @@ import io.actd.protocol.api.Rpc;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.election.Elections;
+import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.lock.Locks;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor.MethodType;
@@ -179,10 +180,16 @@ class AuditTest {
     @Test
     void everyRpc_isRecordedWithoutSecrets() throws Exception {
         try (var server = start(EnumSet.allOf(Kind.class))) {
-            var methods = Stream.of(Rpc.getDescriptor(), Locks.getDescriptor(), Elections.getDescriptor())
+            var methods = Stream.of(
+                            Rpc.getDescriptor(),
+                            Locks.getDescriptor(),
+                            Elections.getDescriptor(),
+                            UndoRequest.getDescriptor().getFile())
                     .flatMap(file -> file.getServices().stream())
                     .flatMap(service -> service.getMethods().stream())
                     .toList();
+            put(server, "first", "call"); // on a busy host, it takes longer than the deadline below
+            lines.next();
             for (var method : methods) {
                 call(server, method);
                 var line = lines.next();

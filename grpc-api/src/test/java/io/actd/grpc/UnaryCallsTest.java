@@ -17,6 +17,7 @@ import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashRequest;
 import io.actd.protocol.api.HashResponse;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
@@ -28,6 +29,7 @@ import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
@@ -100,6 +102,20 @@ class UnaryCallsTest {
         assertEquals("INVALID_ARGUMENT etcdserver: invalid sort option", errorOf(() -> calls.range(unsortable)));
         var noLease = PutRequest.newBuilder().setKey(bytes("a")).setLease(4711).build();
         assertEquals("NOT_FOUND etcdserver: requested lease not found", errorOf(() -> calls.put(noLease)));
+    }
+
+    @Test
+    void commandOfExactlyMaxRequestBytes_isAcceptedWithItsTime() {
+        var put = PutRequest.newBuilder().setKey(bytes("k")).setValue(ByteString.copyFrom(new byte[1_572_000]));
+        var header = RequestHeader.newBuilder().setID(server.member().nextRequestId());
+        int size = InternalRaftRequest.newBuilder()
+                .setHeader(header)
+                .setPut(put)
+                .build()
+                .getSerializedSize();
+        var largest = put.setValue(ByteString.copyFrom(new byte[1_572_000 + 1_572_864 - size]))
+                .build();
+        assertTrue(calls.put(largest).getHeader().getRevision() > 1);
     }
 
     @Test

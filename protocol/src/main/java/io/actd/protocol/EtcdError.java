@@ -118,6 +118,13 @@ public enum EtcdError {
     TOO_MANY_QUOTAS(127, 8, "actd: too many quotas"),
     INVALID_USAGE_REQUEST(128, 3, "actd: invalid usage request"),
 
+    // time travel and undo, only in actd
+    TIME_COMPACTED(130, 11, "actd: the history of that time has been compacted"),
+    TIME_UNKNOWN(131, 11, "actd: that time is before the cluster began to record times"),
+    INVALID_HISTORY_REQUEST(132, 3, "actd: invalid request"),
+    UNDO_CONFLICT(133, 10, "actd: the range has changed since the preview, so nothing was undone"),
+    UNDO_TOO_LARGE(134, 9, "actd: the undo is too large"),
+
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),
     WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream"),

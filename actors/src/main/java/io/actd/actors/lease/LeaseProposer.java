@@ -96,6 +96,8 @@ final class LeaseProposer {
 
     private Command command(InternalRaftRequest.Builder request) {
         var header = Command.internalHeader(log.nextRequestId());
-        return Command.of(request.setHeader(header).build());
+        return Command.of(request.setHeader(header)
+                .setUnixMillis(reads.state().proposalMillis())
+                .build());
     }
 }

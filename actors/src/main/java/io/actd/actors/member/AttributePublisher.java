@@ -197,6 +197,7 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
     private void setVersion(ServerVersion version, boolean initial) {
         settingVersion = true;
         var request = InternalRaftRequest.newBuilder()
+                .setUnixMillis(member.state().proposalMillis(version)) // begins the map from times to revisions
                 .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version.toString()));
         var self = getContext().getSelf();
         // Only this leader may propose this version: a later leader may know more.

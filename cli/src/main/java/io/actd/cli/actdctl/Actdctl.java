@@ -64,6 +64,8 @@ public final class Actdctl implements Runnable {
         COMMANDS.put("compaction", CompactionCommand::new);
         COMMANDS.put("history", HistoryCommand::new);
         COMMANDS.put("diff", DiffCommand::new);
+        COMMANDS.put("changes", ChangesCommand::new);
+        COMMANDS.put("undo", UndoCommand::new);
         COMMANDS.put("top", TopCommand::new);
         COMMANDS.put("usage", UsageCommand::new);
         COMMANDS.put("quota", QuotaCommands::new);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "diff",
-        description = "Prints how keys differ between two revisions: diff [PREFIX] --from A [--to B].",
+        description = "Prints how keys differ between two revisions or times: diff [PREFIX] --from A [--to B].",
         footer = {
             "",
             "Example:",
@@ -24,13 +24,13 @@ import picocli.CommandLine.Option;
             "Old values are marked with -, new values with +."
         })
 final class DiffCommand extends ClientCommand {
-    @Option(names = "--from", paramLabel = "REVISION", description = "the revision of the old values")
+    @Option(names = "--from", paramLabel = "POINT", description = "the revision or time of the old values")
     @Nullable
-    Long from;
+    String from;
 
-    @Option(names = "--to", paramLabel = "REVISION", description = "the revision of the new values (default: current)")
+    @Option(names = "--to", paramLabel = "POINT", description = "the revision or time of the new values (default: now)")
     @Nullable
-    Long to;
+    String to;
 
     @Option(names = "--rev", paramLabel = "REVISION", description = "stands for --from, and a second time for --to")
     List<Long> revisions = List.of();
@@ -41,8 +41,8 @@ final class DiffCommand extends ClientCommand {
         if (from == null && revisions.isEmpty()) throw badArguments("diff needs --rev or --from: the earlier revision");
         requireFormat("simple");
         var compared = new ArrayList<>(revisions);
-        if (from != null) compared.addFirst(from);
-        if (to != null) compared.addLast(to);
+        if (from != null) compared.addFirst(new RevisionResolver(this).resolve("--from", from));
+        if (to != null) compared.addLast(to.equals("0") ? 0 : new RevisionResolver(this).resolve("--to", to));
         if (compared.size() > 2) throw badArguments("diff compares two revisions");
         if (compared.getFirst() < 1) throw badArguments("the first revision of a store is 1");
         var before = keyValues(compared.getFirst());

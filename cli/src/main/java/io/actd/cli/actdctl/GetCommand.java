@@ -14,7 +14,6 @@ import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "get",
         description = "Gets a key or a range of keys: get KEY [END].",
-        footer = {"", "Examples:", "  actdctl get greeting", "  actdctl get --prefix /registry/ --keys-only"})
+        footer = {
+            "",
+            "Examples:",
+            "  actdctl get greeting",
+            "  actdctl get greeting --at 10:42",
+            "  actdctl get --prefix /registry/ --keys-only"
+        })
 final class GetCommand extends ClientCommand {
     private static final Map<String, SortTarget> TARGETS = Map.of(
             "CREATE",
@@ -62,10 +67,7 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--rev", paramLabel = "<rev>", description = "reads at this revision")
     long revision;
 
-    @Option(
-            names = "--at",
-            paramLabel = "TIME",
-            description = "reads at this time, e.g. 10:42 or 2026-12-19T10:42; requires --backup")
+    @Option(names = "--at", paramLabel = "TIME", description = "reads at this time, e.g. 10:42 or 2026-12-19T10:42")
     String at = "";
 
     @Option(
@@ -106,10 +108,11 @@ final class GetCommand extends ClientCommand {
     @Option(names = "--stream", description = "streams the response in chunks, which saves server memory")
     boolean stream;
 
-    /** The request for a server; the backup only maps a time to a revision. */
+    /** The request for a server. */
     RangeRequest request() {
-        return requestWithoutRevision()
-                .setRevision(at.isEmpty() ? revision : resolveAtFlag())
+        var request = requestWithoutRevision();
+        if (at.isEmpty()) return request.setRevision(revision).build();
+        return request.setRevision(new RevisionResolver(this, request.getSerializable()).resolve("--at", at))
                 .build();
     }
 
@@ -144,26 +147,6 @@ final class GetCommand extends ClientCommand {
                 .setMaxModRevision(maxMod);
     }
 
-    private long resolveAtFlag() {
-        return switch (PointInTime.parse(at)) {
-            case PointInTime.Revision known -> known.revision();
-            case PointInTime.Time known -> revisionAt(known.time());
-        };
-    }
-
-    private long revisionAt(Instant time) {
-        if (backup == null) {
-            throw badArguments(
-                    "servers do not record the time of revisions: specify the directory of \"actdctl backup run\""
-                            + " with --backup, or use --rev");
-        }
-        try {
-            return RestorePoint.revisionAt(new BackupDirectory(backup), time);
-        } catch (IOException e) {
-            throw CommandException.error(CommandRunner.reason(e));
-        }
-    }
-
     private SortOrder sortOrder() {
         return switch (order.toUpperCase(Locale.ROOT)) {
             case "ASCEND" -> SortOrder.ASCEND;
@@ -195,7 +178,9 @@ final class GetCommand extends ClientCommand {
 
     private RangeResponse readBackup(Path directory, RangeRequest request) {
         if (request.getKey().isEmpty()) throw CommandException.error(EtcdError.KEY_NOT_PROVIDED.text());
-        var time = !at.isEmpty() ? PointInTime.parse(at) : revision > 0 ? new PointInTime.Revision(revision) : null;
+        var time = !at.isEmpty()
+                ? PointInTime.parse("--at", at)
+                : revision > 0 ? new PointInTime.Revision(revision) : null;
         try {
             return BackupRangeReader.read(RestorePoint.of(new BackupDirectory(directory), time, series), request);
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.PointInTime;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
@@ -11,6 +12,7 @@ import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import java.time.Duration;
 import java.util.NavigableSet;
@@ -33,6 +35,8 @@ final class HistoryCommand extends ClientCommand {
     /** The revisions that deleted the key; read when first needed. */
     private @Nullable NavigableSet<Long> deletions;
 
+    private long printed;
+
     @Override
     int run() {
         requireArgs(1, 1, "history needs one argument: the key");
@@ -40,26 +44,47 @@ final class HistoryCommand extends ClientCommand {
         var key = bytes(args.getFirst());
         var current = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
         long revision = call(KVGrpc.getRangeMethod(), current).getHeader().getRevision();
-        for (long printed = 0; printed < limit; printed++) {
-            var change = lastChange(key, revision);
+        if (limit > 0) revision = printWithTimes(key, revision);
+        while (printed < limit) {
+            var change = revision == 0 ? null : lastChange(key, revision);
             if (change == null) {
                 if (printed == 0) printError(GoText.quote(key) + " never existed, or its history was compacted");
                 break;
             }
-            print(change);
+            print(change, 0);
             revision = change.getModRevision() - 1;
         }
         return 0;
     }
 
-    private void print(KeyValue change) {
+    /**
+     * Prints the changes up to a revision that an actd server lists with their times. Returns the revision at which to
+     * continue without times, or 0 if there is nothing older.
+     */
+    private long printWithTimes(ByteString key, long revision) {
+        var request =
+                ChangesRequest.newBuilder().setKey(key).setToRevision(revision).setNewestFirst(true);
+        try {
+            return ChangesCommand.forEach(
+                    this, request, limit, change -> print(change.getEvent().getKv(), change.getUnixMillis()));
+        } catch (RpcException e) {
+            if (e.code() == RpcException.UNIMPLEMENTED || e.text().equals(EtcdError.NOT_CAPABLE.text()))
+                return revision;
+            throw e;
+        }
+    }
+
+    private void print(KeyValue change, long unixMillis) {
+        printed++;
+        var time = unixMillis == 0 ? "" : ", " + PointInTime.exactText(unixMillis);
         boolean deleted = change.getVersion() == 0;
         if (format().equals("json")) {
-            println("{" + new GoJson(false).fields(change) + (deleted ? ",\"deleted\":true}" : "}"));
+            println("{" + new GoJson(false).fields(change) + (unixMillis == 0 ? "" : ",\"unix_millis\":" + unixMillis)
+                    + (deleted ? ",\"deleted\":true}" : "}"));
         } else if (deleted) {
-            println("revision " + change.getModRevision() + ", deleted");
+            println("revision " + change.getModRevision() + ", deleted" + time);
         } else {
-            println("revision " + change.getModRevision() + ", version " + change.getVersion());
+            println("revision " + change.getModRevision() + ", version " + change.getVersion() + time);
             bytes(change.getValue());
         }
     }

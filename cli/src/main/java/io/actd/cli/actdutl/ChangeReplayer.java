@@ -11,6 +11,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.state.EtcdRecords;
+import io.actd.persistence.state.RevisionTimes;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.WatchResponse;
 import java.io.IOException;
@@ -48,9 +49,12 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
         return ids;
     }
 
-    /** Writes the changes, and returns the server's compact revision at that point. */
+    /** Writes the changes with the times at which the backup received them, and returns the server's compact revision at that point. */
     private long put(StoreBuilder store, long from) throws IOException {
         long compacted = 0;
+        var buffer = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
+        var times = RevisionTimes.load(buffer, from);
+        long timed = from;
         try (var changes = target.series().changesAfter(from);
                 var progress = new ProgressBar("adding changes", 0)) {
             while (changes.revisions().lastComplete() < target.revision()) {
@@ -60,6 +64,9 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
                     RevisionRecords.encode(change, sub, (key, value) -> store.put(Bucket.KEY, key, value));
                 });
                 if (!more) throw CommandException.error("the backup ends before revision " + target.revision());
+                long complete = Math.clamp(changes.revisions().lastComplete(), timed, target.revision());
+                if (complete > timed) times.record(changes.millis(), timed, complete);
+                timed = complete;
                 var message = changes.message();
                 if (message instanceof LeaseTimeToLiveResponse lease) {
                     EtcdRecords.lease(lease.getID(), lease.getGrantedTTL(), store::put);
@@ -69,6 +76,8 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
                 if (message != null) progress.add(message.getSerializedSize());
             }
         }
+        times.writeIfChanged();
+        flush(buffer);
         return compacted;
     }
 

@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Converts the data directory of a stopped actd member to a new one for etcd 3.7. The source is not modified.",
             "",
-            "The member and cluster IDs are preserved. To migrate a cluster, stop and export every member, then start them all."
+            "The member and cluster IDs are preserved. To migrate a cluster, stop and export every member, then start them all.",
+            "Prefix quotas, request IDs and the times of revisions are not exported, because etcd cannot keep them."
         },
         footer = {"", "Example:", "  actdutl export /var/lib/actd --data-dir /var/lib/etcd"})
 final class ExportCommand implements Runnable {
@@ -45,9 +46,10 @@ final class ExportCommand implements Runnable {
         var actd = Objects.requireNonNull(from);
         var target = dataDir == null ? actd.resolveSibling(actd.getFileName() + ".etcd") : dataDir;
         try {
-            long index = new Exporter(actd, walDir).writeTo(target);
+            var result = new Exporter(actd, walDir).writeTo(target);
             var err = Objects.requireNonNull(spec).commandLine().getErr();
-            err.println("exported " + actd + " to " + target + ", applied up to entry " + index);
+            err.println("exported " + actd + " to " + target + ", applied up to entry " + result.index());
+            result.omitted().forEach(what -> err.println("etcd cannot keep " + what));
             err.flush();
         } catch (IOException e) {
             throw CommandException.error(CommandRunner.reason(e));

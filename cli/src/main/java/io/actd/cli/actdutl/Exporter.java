@@ -3,8 +3,10 @@ package io.actd.cli.actdutl;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.snapshot.BoltSnapshot;
+import io.actd.persistence.state.Command;
 import io.actd.persistence.state.ConfChanges;
 import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.raft.Entry;
@@ -14,6 +16,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,18 +26,24 @@ import org.jspecify.annotations.Nullable;
  * @param walDir null if it is within the data directory
  */
 record Exporter(Path dataDir, @Nullable Path walDir) {
-    /** Returns the index of the last entry in the store. */
-    long writeTo(Path target) throws IOException {
+    /**
+     * @param index the last entry in the store
+     * @param omitted describes each kind of state that the store has and etcd cannot keep
+     */
+    record Result(long index, List<String> omitted) {}
+
+    Result writeTo(Path target) throws IOException {
         var member = new StoppedMember(dataDir, walDir);
         try (var created = DataDirBuilder.begin(target, null)) {
             var log = member.readWal();
             try (var backend = member.open(log)) {
                 var snapshotMetadata = snapshotMetadata(backend);
                 var rest = WalTail.after(snapshotMetadata.index(), log);
-                for (var entry : rest.entries()) requireKnownToEtcd(entry);
+                boolean hasQuotas = hasRecords(backend, Bucket.QUOTAS);
+                for (var entry : rest.entries()) requireKnownToEtcd(entry, hasQuotas);
                 write(backend, created.snapDir().resolve("db"));
                 created.finish(snapshotMetadata, rest, null);
-                return snapshotMetadata.index();
+                return new Result(snapshotMetadata.index(), omitted(backend));
             }
         }
     }
@@ -44,17 +54,42 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
         }
     }
 
-    private void requireKnownToEtcd(Entry entry) {
-        if (entry.type() == Entry.Type.CONF_CHANGE
-                && ConfChanges.isReplacement(entry.payload().bytes())) {
-            throw CommandException.error(
-                    "entry " + entry.index() + " of the log replaces a member whose disk was lost, which etcd"
-                            + " does not support: restart the member, and stop it once the entry is applied");
+    private static boolean hasRecords(Backend backend, Bucket bucket) {
+        try (var records = backend.scan(bucket, new byte[0], null)) {
+            return records.next();
         }
     }
 
+    private static List<String> omitted(Backend backend) {
+        var omitted = new ArrayList<String>();
+        if (hasRecords(backend, Bucket.QUOTAS)) omitted.add("prefix quotas: they are no longer enforced");
+        if (hasRecords(backend, Bucket.REQUESTS)) omitted.add("request IDs: a retried write is applied again");
+        if (hasRecords(backend, Bucket.REVISION_TIMES))
+            omitted.add("the times of revisions: history can be read only by revision");
+        return omitted;
+    }
+
+    private static void requireKnownToEtcd(Entry entry, boolean hasQuotas) {
+        var feature = actdFeature(entry, hasQuotas);
+        if (feature == null) return;
+        throw CommandException.error("entry " + entry.index() + " of the log " + feature + ", which etcd"
+                + " does not support: restart the member, and stop it once the entry is applied");
+    }
+
+    /** Describes why etcd would apply an entry differently; null if it would not. */
+    static @Nullable String actdFeature(Entry entry, boolean hasQuotas) {
+        if (entry.type() == Entry.Type.CONF_CHANGE)
+            return ConfChanges.isReplacement(entry.payload().bytes()) ? "replaces a member whose disk was lost" : null;
+        var command = Command.decode(entry.payload());
+        if (command.hasUndo()) return "is an undo";
+        if (command.hasQuotaSet()) return "sets a prefix quota";
+        if (command.hasPutOptions()) return "puts a key with a TTL or a sequential key";
+        if (!command.getClientRequestId().isEmpty()) return "has a request ID";
+        return hasQuotas && (command.hasPut() || command.hasTxn()) ? "is subject to prefix quotas" : null;
+    }
+
     private static void write(Backend backend, Path file) throws IOException {
-        try (var image = BoltSnapshot.of(backend);
+        try (var image = BoltSnapshot.ofEtcdBuckets(backend);
                 var progress = new ProgressBar("exporting", image.sizeBytes());
                 var out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
             // Omits the trailing checksum, which only snapshots have.

@@ -112,7 +112,7 @@ public final class OfflineBackupCommands implements Runnable {
 
         @Override
         void run(BackupDirectory backup) throws IOException {
-            var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse(at), series);
+            var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse("--at", at), series);
             printError(member.restore(target.snapshot().path(), true, new ChangeReplayer(target)));
         }
     }

@@ -8,8 +8,9 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
-/** The value of {@code --at}: a revision or a time. */
+/** The value of {@code --at} and similar flags: a revision or a time. */
 public sealed interface PointInTime {
     /** The accepted forms, for the help of {@code --at}. */
     String FORMS = "a revision, or a time: 10:42, 2026-12-19T10:42:30, 2026-12-19T10:42Z";
@@ -17,7 +18,7 @@ public sealed interface PointInTime {
     /** A revision of the store. */
     record Revision(long revision) implements PointInTime {}
 
-    /** A wall-clock time, which a backup maps to a revision. */
+    /** A wall-clock time, which the cluster or a backup maps to a revision. */
     record Time(Instant time) implements PointInTime {}
 
     /**
@@ -26,7 +27,7 @@ public sealed interface PointInTime {
      *
      * @throws CommandException if the text has none of the {@link #FORMS}
      */
-    static PointInTime parse(String text, ZonedDateTime now) {
+    static PointInTime parse(String flag, String text, ZonedDateTime now) {
         try {
             if (text.matches("[0-9]+")) return new Revision(Long.parseLong(text));
             if (text.matches("[0-9]{1,2}:.*")) {
@@ -39,13 +40,19 @@ public sealed interface PointInTime {
                             ? OffsetDateTime.parse(time).toInstant()
                             : LocalDateTime.parse(time).atZone(now.getZone()).toInstant());
         } catch (DateTimeException | NumberFormatException e) {
-            throw CommandException.badArguments("--at " + text + ": use " + FORMS);
+            throw CommandException.badArguments(flag + " " + text + ": use " + FORMS);
         }
     }
 
     /** Parses a revision or a time, relative to the current time in the system's zone. */
-    static PointInTime parse(String text) {
-        return parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+    static PointInTime parse(String flag, String text) {
+        return parse(flag, text, ZonedDateTime.now(ZoneId.systemDefault()));
+    }
+
+    /** Like {@link #text}, with milliseconds. */
+    static String exactText(long unixMillis) {
+        return text(Instant.ofEpochMilli(unixMillis))
+                + String.format(Locale.ROOT, ".%03d", Math.floorMod(unixMillis, 1000));
     }
 
     /** Writes a time in a form that {@link #parse} can read. */

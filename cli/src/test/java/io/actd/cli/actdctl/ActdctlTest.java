@@ -110,7 +110,9 @@ class ActdctlTest {
         for (var value : List.of("one", "two", "three")) tool.run("put", "versioned", value);
         assertEquals(
                 "version 3\nthree\nversion 2\ntwo\nversion 1\none\n",
-                tool.run("history", "versioned").out().replaceAll("revision [0-9]+, ", ""));
+                tool.run("history", "versioned")
+                        .out()
+                        .replaceAll("revision [0-9]+, (.*), " + TimeTravelCommandsTest.TIME, "$1"));
     }
 
     private static String revisionOf(String... command) {
@@ -128,10 +130,10 @@ class ActdctlTest {
         assertEquals(
                 "revision %s, deleted\nrevision %s, version 1\ntwo\nrevision %s, deleted\nrevision %s, version 1\none\n"
                         .formatted(last, second, deleted, first),
-                tool.run("history", "gone").out());
+                tool.run("history", "gone").out().replaceAll(", " + TimeTravelCommandsTest.TIME, ""));
         assertEquals(
-                "{\"key\":\"Z29uZQ==\",\"mod_revision\":" + last + ",\"deleted\":true}\n",
-                tool.run("history", "gone", "--limit", "1", "-w", "json").out());
+                "{\"key\":\"Z29uZQ==\",\"mod_revision\":" + last + ",\"unix_millis\":T,\"deleted\":true}\n",
+                tool.run("history", "gone", "--limit", "1", "-w", "json").out().replaceAll("[0-9]{13}", "T"));
         assertTrue(tool.run("history", "never").err().contains("\"never\" never existed"));
     }
 

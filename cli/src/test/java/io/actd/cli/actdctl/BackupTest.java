@@ -449,6 +449,24 @@ class BackupTest {
     }
 
     @Test
+    void restoredMember_knowsTheTimesOfTheSnapshotAndOfLaterChanges() throws Exception {
+        put("k", "1");
+        var inSnapshot = TimeTravelCommandsTest.betweenWrites();
+        long saved = put("k", "2");
+        save(Duration.ofHours(1));
+        awaitSaved(saved);
+        awaitSaved(put("k", "3"));
+        var inChanges = TimeTravelCommandsTest.betweenWrites();
+        awaitSaved(put("k", "4"));
+        stopBackup();
+        try (var member = restored("last")) {
+            var restored = new ActdctlRunner(member.clientUrls().getFirst());
+            assertEquals("k\n1\n", restored.run("get", "k", "--at", inSnapshot).out());
+            assertEquals("k\n3\n", restored.run("get", "k", "--at", inChanges).out());
+        }
+    }
+
+    @Test
     void compactedRevision_isReadOnlyFromTheBackup() throws Exception {
         for (var key : List.of("k/a", "k/b", "k/c", "other")) put(key, "1");
         tool.run("del", "k/c");
@@ -466,7 +484,7 @@ class BackupTest {
 
         assertEquals(
                 "revision " + (last + 1) + ", deleted\nrevision " + last + ", version 2\n4\n",
-                tool.run("history", "k/d").out());
+                tool.run("history", "k/d").out().replaceAll(", " + TimeTravelCommandsTest.TIME, ""));
         assertEquals(
                 then, fromBackup("", "--prefix", "--at", wanted, "-w", "json").replaceFirst(".*?\"kvs\"", ""));
         assertEquals("k/a\n1\n", fromBackup("k/", "--prefix", "--rev", wanted, "--limit", 1));

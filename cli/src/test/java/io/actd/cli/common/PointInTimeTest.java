@@ -11,12 +11,12 @@ class PointInTimeTest {
     private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-12-20T12:00:00+01:00");
 
     private static void assertTime(String expected, String text) {
-        assertEquals(new PointInTime.Time(Instant.parse(expected)), PointInTime.parse(text, NOW));
+        assertEquals(new PointInTime.Time(Instant.parse(expected)), PointInTime.parse("--at", text, NOW));
     }
 
     @Test
     void revisionsAndTimes_areParsed() {
-        assertEquals(new PointInTime.Revision(1042), PointInTime.parse("1042", NOW));
+        assertEquals(new PointInTime.Revision(1042), PointInTime.parse("--at", "1042", NOW));
         assertTime("2026-12-20T09:42:00Z", "10:42");
         assertTime("2026-12-20T08:42:30Z", "9:42:30");
         assertTime("2026-12-19T22:42:00Z", "23:42"); // means yesterday, because it is later than now
@@ -31,7 +31,7 @@ class PointInTimeTest {
         for (var text : new String[] {"", "soon", "25:00", "2026-13-01T10:42", "99999999999999999999", "-5"}) {
             assertEquals(
                     128,
-                    assertThrows(CommandException.class, () -> PointInTime.parse(text, NOW))
+                    assertThrows(CommandException.class, () -> PointInTime.parse("--at", text, NOW))
                             .exitCode(),
                     text);
         }

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 public final class AsyncStore {
     private final Settings settings;
     private final RpcClient rpc;
+    private final TimeTravelCalls timeTravel;
     private final WatchMultiplexer watches;
     private final ScheduledExecutorService timer;
     private final Executor executor;
@@ -23,11 +25,13 @@ public final class AsyncStore {
     AsyncStore(
             Settings settings,
             RpcClient rpc,
+            TimeTravelCalls timeTravel,
             WatchMultiplexer watches,
             ScheduledExecutorService timer,
             Executor executor) {
         this.settings = settings;
         this.rpc = rpc;
+        this.timeTravel = timeTravel;
         this.watches = watches;
         this.timer = timer;
         this.executor = executor;
@@ -89,6 +93,26 @@ public final class AsyncStore {
     /** {@link Store#compact}. */
     public CompletionStage<Void> compact(long revision) {
         return toStage(rpc.compact(revision), Function.identity());
+    }
+
+    /** {@link Store#revisionAt}. */
+    public CompletionStage<Long> revisionAt(Instant time) {
+        return toStage(timeTravel.revisionAt(time), Function.identity());
+    }
+
+    /** {@link Store#changes}. */
+    public CompletionStage<List<TimedChange>> changes(Keys keys, long afterRevision, long toRevision) {
+        return toStage(timeTravel.changes(keys, afterRevision, toRevision), Function.identity());
+    }
+
+    /** {@link Store#previewUndo}. */
+    public CompletionStage<UndoResult> previewUndo(Keys keys, long toRevision) {
+        return toStage(timeTravel.previewUndo(keys, toRevision), Function.identity());
+    }
+
+    /** {@link Store#undo}. */
+    public CompletionStage<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {
+        return toStage(timeTravel.undo(keys, toRevision, unchangedSince), Function.identity());
     }
 
     /** {@link Store#session()}. */

@@ -69,7 +69,7 @@ final class ErrorClassifier {
         String code = status.getCode().name();
         return switch (status.getCode()) {
             case OUT_OF_RANGE ->
-                text.endsWith("required revision has been compacted")
+                text.contains("has been compacted")
                         ? new CompactedException(text, code, 0)
                         : new StoreException(text, code);
             case NOT_FOUND ->

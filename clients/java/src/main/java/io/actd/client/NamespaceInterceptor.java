@@ -13,11 +13,16 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
+import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -71,6 +76,16 @@ final class NamespaceInterceptor implements ClientInterceptor {
             case UsageRequest usage ->
                 usage.toBuilder().setPrefix(prefix.concat(usage.getPrefix())).build();
             case QuotaSetRequest quota -> add(quota);
+            case ChangesRequest changes ->
+                changes.toBuilder()
+                        .setKey(key(changes.getKey()))
+                        .setRangeEnd(end(changes.getRangeEnd()))
+                        .build();
+            case UndoRequest undo ->
+                undo.toBuilder()
+                        .setKey(key(undo.getKey()))
+                        .setRangeEnd(end(undo.getRangeEnd()))
+                        .build();
             case WatchRequest watch when watch.hasCreateRequest() -> add(watch);
             default -> message;
         };
@@ -84,6 +99,8 @@ final class NamespaceInterceptor implements ClientInterceptor {
             case TxnResponse txn -> strip(txn);
             case UsageResponse usage -> strip(usage);
             case QuotaListResponse quotas -> strip(quotas);
+            case ChangesResponse changes -> strip(changes);
+            case UndoResponse undo -> strip(undo);
             case WatchResponse watch -> strip(watch);
             case LeaseTimeToLiveResponse lease -> strip(lease);
             default -> message;
@@ -214,11 +231,25 @@ final class NamespaceInterceptor implements ClientInterceptor {
 
     private WatchResponse strip(WatchResponse watch) {
         var result = watch.toBuilder();
-        for (var event : result.getEventsBuilderList()) {
-            strip(event.getKvBuilder());
-            if (event.hasPrevKv()) strip(event.getPrevKvBuilder());
-        }
+        result.getEventsBuilderList().forEach(this::strip);
         return result.build();
+    }
+
+    private ChangesResponse strip(ChangesResponse changes) {
+        var result = changes.toBuilder();
+        for (var change : result.getChangesBuilderList()) strip(change.getEventBuilder());
+        return result.build();
+    }
+
+    private UndoResponse strip(UndoResponse undo) {
+        var result = undo.toBuilder();
+        result.getEventsBuilderList().forEach(this::strip);
+        return result.build();
+    }
+
+    private void strip(Event.Builder event) {
+        strip(event.getKvBuilder());
+        if (event.hasPrevKv()) strip(event.getPrevKvBuilder());
     }
 
     /** Leases belong to the whole store, so a lease can also have keys outside the namespace. They are left out. */

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -33,6 +34,7 @@ public final class Store implements AutoCloseable {
     private final Executor executor = Thread.ofVirtual().name("actd-client-", 0)::start;
     private final ActiveCalls calls;
     private final RpcClient rpc;
+    private final TimeTravelCalls timeTravel;
     private final WatchMultiplexer watches;
     private final AsyncStore async;
     private volatile boolean closed;
@@ -46,8 +48,9 @@ public final class Store implements AutoCloseable {
         this.timer = scheduled;
         this.calls = new ActiveCalls(settings, endpoints, timer);
         this.rpc = new RpcClient(calls);
+        this.timeTravel = new TimeTravelCalls(calls);
         this.watches = new WatchMultiplexer(calls, rpc, timer, executor);
-        this.async = new AsyncStore(settings, rpc, watches, timer, executor);
+        this.async = new AsyncStore(settings, rpc, timeTravel, watches, timer, executor);
     }
 
     /**
@@ -173,6 +176,47 @@ public final class Store implements AutoCloseable {
     /** Compacts the store: revisions before {@code revision} can no longer be read. */
     public void compact(long revision) {
         await(rpc.compact(revision));
+    }
+
+    /**
+     * Returns the revision that was current at a time, for {@link Op.Get#at}, {@link #changes} or {@link #undo}. Only actd.
+     *
+     * @throws CompactedException if that revision has been compacted
+     * @throws StoreException with status {@code OUT_OF_RANGE} if the cluster did not record times yet
+     */
+    public long revisionAt(Instant time) {
+        return await(timeTravel.revisionAt(time));
+    }
+
+    /**
+     * Reads all puts and deletes of these keys between two revisions, oldest first. Only actd.
+     *
+     * @param afterRevision exclusive; 0 for the revision of the last compaction
+     * @param toRevision inclusive; 0 for the current revision
+     * @throws CompactedException if some of the changes have been compacted
+     */
+    public List<TimedChange> changes(Keys keys, long afterRevision, long toRevision) {
+        return await(timeTravel.changes(keys, afterRevision, toRevision));
+    }
+
+    /**
+     * Reports what {@link #undo} would change now. Only actd.
+     *
+     * @throws CompactedException if the revision has been compacted
+     */
+    public UndoResult previewUndo(Keys keys, long toRevision) {
+        return await(timeTravel.previewUndo(keys, toRevision));
+    }
+
+    /**
+     * Atomically restores these keys to their values at a revision, and deletes those that did not exist then. Only actd.
+     *
+     * @param unchangedSince the revision of the {@link #previewUndo preview}
+     * @throws CompactedException if the revision has been compacted
+     * @throws StoreException with status {@code ABORTED} if one of the keys was put or deleted after {@code unchangedSince}
+     */
+    public UndoResult undo(Keys keys, long toRevision, long unchangedSince) {
+        return await(timeTravel.undo(keys, toRevision, unchangedSince));
     }
 
     /** Opens a session with a TTL of ten seconds. */

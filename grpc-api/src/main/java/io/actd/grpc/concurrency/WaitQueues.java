@@ -187,7 +187,10 @@ public final class WaitQueues {
                 .setUsername(user)
                 .setAuthRevision(currentAuthInfo(user).authRevision());
         var txn = ifCreatedAt(createRevision, key).addSuccess(delete(key));
-        var command = InternalRaftRequest.newBuilder().setHeader(header).setTxn(txn);
+        var command = InternalRaftRequest.newBuilder()
+                .setHeader(header)
+                .setTxn(txn)
+                .setUnixMillis(member.state().proposalMillis());
         proposals.propose(Command.of(command.build()), outcome -> {});
     }
 

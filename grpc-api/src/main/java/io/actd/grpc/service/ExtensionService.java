@@ -3,8 +3,6 @@ package io.actd.grpc.service;
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
 import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcException;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.extension.Extension;
@@ -23,10 +21,12 @@ import java.util.concurrent.CompletionStage;
 /** {@code actdpb.Extension}: the methods that only actd has. */
 public final class ExtensionService implements Extension {
     private final UsageCalls usage;
+    private final TimeTravel timeTravel;
 
     /** Creates the service, which delegates each method. */
-    public ExtensionService(UsageCalls usage) {
+    public ExtensionService(UsageCalls usage, TimeTravel timeTravel) {
         this.usage = usage;
+        this.timeTravel = timeTravel;
     }
 
     @Override
@@ -50,18 +50,18 @@ public final class ExtensionService implements Extension {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<RevisionAtResponse> revisionAt(RevisionAtRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return timeTravel.revisionAt(request);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<ChangesResponse> changes(ChangesRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return timeTravel.changes(request);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<UndoResponse> undo(UndoRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return timeTravel.undo(request);
     }
 }

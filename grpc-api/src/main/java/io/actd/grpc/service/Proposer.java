@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Turns requests into replicated commands: assigns an id, checks quota and size, and proposes. */
 public final class Proposer {
@@ -49,7 +50,7 @@ public final class Proposer {
         this.limits = new StateLimits(member);
     }
 
-    /** Returns a command that has only a header with a new request id (spec FM-41). */
+    /** Returns a command that has only its time and a header with a new request id (spec FM-41). */
     public InternalRaftRequest.Builder command() {
         return command(AuthInfo.ANONYMOUS);
     }
@@ -64,7 +65,9 @@ public final class Proposer {
     }
 
     private InternalRaftRequest.Builder command(AuthInfo authInfo) {
-        return InternalRaftRequest.newBuilder().setHeader(headerFor(authInfo).setID(proposals.nextRequestId()));
+        return InternalRaftRequest.newBuilder()
+                .setHeader(headerFor(authInfo).setID(proposals.nextRequestId()))
+                .setUnixMillis(member.state().proposalMillis());
     }
 
     private static RequestHeader.Builder headerFor(AuthInfo authInfo) {
@@ -178,9 +181,29 @@ public final class Proposer {
         propose(request, call.caller(), callback);
     }
 
+    /** Checks space and heap for a command whose cost does not follow from its request, and proposes it. */
+    void propose(InternalRaftRequest request, HeapCost cost, long spaceBytes, UnaryCall call) {
+        if (rejectIfNoSpace(cost, member.state().checkQuota(spaceBytes), call)) return;
+        var error = cost.bytes() == 0 ? null : limits.reserve(cost);
+        if (error != null) call.reject(error);
+        else propose(request, call, call.precededBy(() -> limits.release(cost)));
+    }
+
+    /** The fields that only actd adds do not count, so that the limit admits the same requests as in etcd. */
+    private boolean isTooLarge(Command command, InternalRaftRequest request) {
+        return command.bytes().length > maxRequestBytes
+                && request.toBuilder()
+                                .clearUnixMillis()
+                                .clearClientRequestId()
+                                .clearPutOptions()
+                                .build()
+                                .getSerializedSize()
+                        > maxRequestBytes;
+    }
+
     private void propose(InternalRaftRequest request, ResponseCallback callback) {
         var command = Command.of(request);
-        if (command.bytes().length > maxRequestBytes) callback.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
+        if (isTooLarge(command, request)) callback.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
         else if (member.state().isBlockedByNoSpaceAlarm(request))
             callback.complete(Outcome.failure(EtcdError.NO_SPACE));
         else propose(command, HeapCost.of(request), callback);
@@ -205,8 +228,12 @@ public final class Proposer {
      * (spec MT-6).
      */
     public boolean rejectIfNoSpace(InternalRaftRequest request, ResponseCallback callback) {
-        boolean heapFull = !limits.fits(HeapCost.of(request));
-        var error = heapFull ? EtcdError.NO_SPACE : member.state().checkQuota(request);
+        return rejectIfNoSpace(HeapCost.of(request), member.state().checkQuota(request), callback);
+    }
+
+    private boolean rejectIfNoSpace(HeapCost cost, @Nullable EtcdError quotaError, ResponseCallback callback) {
+        boolean heapFull = !limits.fits(cost);
+        var error = heapFull ? EtcdError.NO_SPACE : quotaError;
         if (error == null) return false;
         var outcome = Outcome.failure(error);
         boolean alarmMissing =

@@ -9,7 +9,7 @@ public interface Clock {
     /** Returns monotonic nanoseconds since an arbitrary origin. Leases and elections depend only on this time. */
     long nanoTime();
 
-    /** Returns milliseconds since the epoch. Used for ids and log lines, never for decisions. */
+    /** Returns milliseconds since the epoch. Used for ids, log lines and the times of commands, never for timeouts. */
     long epochMillis();
 
     /**

@@ -336,6 +336,11 @@ public final class MvccStore {
         return new UsageScan(index, request, compacted, recentWrites.window(compacted), expired).run();
     }
 
+    /** Returns a reader for the past changes of a range. Does no I/O. */
+    public RangeHistory rangeHistory(KeyRange range) {
+        return new RangeHistory(index.slice(range), keyValueReader);
+    }
+
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the previous write has not been committed");

@@ -14,6 +14,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,7 @@ public final class BoltSnapshot implements AutoCloseable {
     static final int CHUNK_BYTES = 32 << 10;
 
     private static final byte[] FIRST = {};
-    private static final Bucket[] BUCKETS = Bucket.values();
+
     private static final int MAX_REVISION_KEY_BYTES = 18;
 
     /**
@@ -38,6 +40,7 @@ public final class BoltSnapshot implements AutoCloseable {
     public record Chunk(byte[] bytes, long remainingBytes) {}
 
     private final Backend.View view;
+    private final List<Bucket> buckets;
     private final ChunkBuffer chunks = new ChunkBuffer();
     private final MessageDigest sha256 = sha256();
     private final BoltWriter writer;
@@ -80,33 +83,35 @@ public final class BoltSnapshot implements AutoCloseable {
         }
     }
 
-    private BoltSnapshot(MvccStore.FlushedView store) throws IOException {
+    private BoltSnapshot(MvccStore.FlushedView store, List<Bucket> buckets) throws IOException {
+        this.buckets = buckets;
         this.view = store.view();
-        long pages =
-                otherPages(view) + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
+        long pages = otherPages() + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
         this.sizeBytes = pages * BoltWriter.PAGE_BYTES;
         this.writer = new BoltWriter(chunks, pages);
     }
 
-    /** Starts a snapshot of the records that are flushed so far. */
+    /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
     public static BoltSnapshot of(StateMachine state) {
-        return of(state.maintenance().flushedViewWithBounds());
+        return of(state.maintenance().flushedViewWithBounds(), List.of(Bucket.values()));
     }
 
-    /** Starts a snapshot of a store that is not in use. Reads the store twice. */
-    public static BoltSnapshot of(Backend backend) {
+    /** Starts a snapshot of etcd's buckets of a store that is not in use. Reads the store twice. */
+    public static BoltSnapshot ofEtcdBuckets(Backend backend) {
         long records = 0;
         long bytes = 0;
         try (var all = backend.scan(Bucket.KEY, FIRST, null)) {
             for (; all.next(); records++) bytes += all.key().length + all.value().length;
         }
-        return of(new MvccStore.FlushedView(backend.view(), records, bytes));
+        return of(
+                new MvccStore.FlushedView(backend.view(), records, bytes),
+                Stream.of(Bucket.values()).filter(Bucket::isEtcd).toList());
     }
 
-    private static BoltSnapshot of(MvccStore.FlushedView store) {
+    private static BoltSnapshot of(MvccStore.FlushedView store, List<Bucket> buckets) {
         boolean started = false;
         try {
-            var image = new BoltSnapshot(store);
+            var image = new BoltSnapshot(store, buckets);
             started = true;
             return image;
         } catch (IOException e) {
@@ -117,9 +122,9 @@ public final class BoltSnapshot implements AutoCloseable {
     }
 
     /** Counts the pages of all buckets except {@code key}, which are small enough to be read twice. */
-    private static long otherPages(Backend.View view) throws IOException {
+    private long otherPages() throws IOException {
         var dryRun = BoltWriter.dryRun();
-        for (var bucket : BUCKETS) {
+        for (var bucket : buckets) {
             if (bucket == Bucket.KEY) continue;
             dryRun.bucket(bucket.bucketName());
             try (var records = view.scan(bucket, FIRST, null)) {
@@ -164,8 +169,8 @@ public final class BoltSnapshot implements AutoCloseable {
     private void writeMore() throws IOException {
         var current = records;
         if (current == null) {
-            if (nextBucket < BUCKETS.length) {
-                var bucket = BUCKETS[nextBucket++];
+            if (nextBucket < buckets.size()) {
+                var bucket = buckets.get(nextBucket++);
                 writer.bucket(bucket.bucketName());
                 records = view.scan(bucket, FIRST, null);
             } else if (writer.finish()) {
@@ -173,7 +178,9 @@ public final class BoltSnapshot implements AutoCloseable {
                 written = true;
             }
         } else if (current.next()) {
-            writer.put(current.key(), EtcdRecords.value(view, BUCKETS[nextBucket - 1], current.key(), current.value()));
+            writer.put(
+                    current.key(),
+                    EtcdRecords.value(view, buckets.get(nextBucket - 1), current.key(), current.value()));
         } else {
             current.close();
             records = null;

@@ -157,6 +157,7 @@ final class AlarmTable implements AlarmView {
         return request.hasPut()
                 || request.hasDeleteRange()
                 || (request.hasTxn() && !RequestChecks.isReadOnly(request.getTxn()))
+                || request.hasUndo()
                 || request.hasCompaction()
                 || request.hasLeaseGrant()
                 || request.hasLeaseRevoke();

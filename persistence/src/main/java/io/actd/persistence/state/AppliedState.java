@@ -24,6 +24,7 @@ final class AppliedState {
     final CommandExecutor executor;
     final ConsistentIndex consistentIndex;
     final AuthTable auth;
+    final RevisionTimes times;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
     /** Tokens belong to one store: after a snapshot is installed, clients must authenticate again. */
@@ -36,6 +37,7 @@ final class AppliedState {
         this.store =
                 MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
         this.quotas = QuotaTable.load(backend, store);
+        this.times = RevisionTimes.load(backend, store.revision());
         this.cluster = ClusterTable.load(backend, options.version());
         this.alarms = AlarmTable.load(backend, cluster);
         this.consistentIndex = ConsistentIndex.load(backend);

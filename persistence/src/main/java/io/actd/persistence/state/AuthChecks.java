@@ -9,6 +9,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.UndoRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
         if (command.hasPut()) return check(command.getPut());
         if (command.hasTxn()) return check(command.getTxn());
         if (command.hasDeleteRange()) return check(command.getDeleteRange());
+        if (command.hasUndo()) return check(command.getUndo());
         if (command.hasLeaseRevoke())
             return checkLeaseWrite(command.getLeaseRevoke().getID());
         if (command.hasLeaseGrant()) return requireAuthenticated();
@@ -93,6 +95,12 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
      */
     public @Nullable EtcdError check(RangeRequest range) {
         return state.checkRead(caller, range.getKey(), range.getRangeEnd());
+    }
+
+    /** Checks read and write permission for the range. The leases of the restored keys are checked when it is applied. */
+    public @Nullable EtcdError check(UndoRequest undo) {
+        var error = state.checkWrite(caller, undo.getKey(), undo.getRangeEnd());
+        return error == null ? state.checkRead(caller, undo.getKey(), undo.getRangeEnd()) : error;
     }
 
     private @Nullable EtcdError check(PutRequest put) {

@@ -83,6 +83,13 @@ public final class Command implements Payload {
         return parse(payload);
     }
 
+    /** Returns the request of a normal entry; the default instance for a no-op or an entry of etcd's v2 API. */
+    public static InternalRaftRequest decode(Payload payload) {
+        return payload.bytes().length == 0 || V2Entry.parse(payload.bytes()) != null
+                ? InternalRaftRequest.getDefaultInstance()
+                : parse(payload);
+    }
+
     private static InternalRaftRequest parse(Payload payload) {
         try {
             var in = CodedInputStream.newInstance(payload.bytes());

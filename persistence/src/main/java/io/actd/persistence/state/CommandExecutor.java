@@ -24,6 +24,7 @@ final class CommandExecutor {
     private final TxnExecutor txns;
     private final LeaseExecutor leases;
     private final PutOptionsExecutor putOptions;
+    private final UndoExecutor undos;
     private final ClusterExecutor cluster;
     private final LeaseView leaseView;
     private final AuthTable authTable;
@@ -46,6 +47,7 @@ final class CommandExecutor {
         this.headers = headers;
         this.kv = new KvExecutor(store, tables.leases(), quotas, headers);
         this.txns = new TxnExecutor(store, tables.leases(), quotas, kv, headers);
+        this.undos = new UndoExecutor(store, tables.leases(), alarms, quotas, headers);
         this.leases = new LeaseExecutor(store, tables.leases(), headers, tables.cluster(), minLeaseTtlSeconds);
         this.putOptions = new PutOptionsExecutor(store, tables.leases());
     }
@@ -81,6 +83,7 @@ final class CommandExecutor {
             return leases.checkpoint(command.getLeaseCheckpoint(), command.getLeaseGrantIdsList());
         if (command.hasAlarm()) return alarms.execute(command, headers, store);
         if (command.hasQuotaSet()) return quotas.set(command.getQuotaSet().getQuota(), headers);
+        if (command.hasUndo()) return undos.execute(command.getUndo(), checks(command.getHeader()));
         if (command.hasClusterMemberAttrSet()) return cluster.publish(command.getClusterMemberAttrSet());
         if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());
         if (command.hasDowngradeInfoSet()) return cluster.setDowngrade(command.getDowngradeInfoSet());

@@ -12,6 +12,7 @@ final class CommandOp {
         if (command.hasPut()) return "Put";
         if (command.hasTxn()) return "Txn";
         if (command.hasDeleteRange()) return "DeleteRange";
+        if (command.hasUndo()) return "Undo";
         if (command.hasCompaction()) return "Compaction";
         if (command.hasLeaseGrant()) return "LeaseGrant";
         if (command.hasLeaseRevoke()) return "LeaseRevoke";

@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
 
 /** The bytes that a command is charged against the space quota (spec MT-6). */
 final class SpaceCost {
-    private static final long PUT_OVERHEAD_BYTES = 256;
+    static final long PUT_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
 
     private SpaceCost() {}

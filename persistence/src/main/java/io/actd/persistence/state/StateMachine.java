@@ -4,6 +4,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.QuotaUsage;
@@ -51,6 +52,7 @@ public final class StateMachine implements AutoCloseable {
     private final MembershipView members;
     private final StateReader reader;
     private final StoreMaintenance maintenance;
+    private final TimeTravelReader timeTravel;
 
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
@@ -60,6 +62,7 @@ public final class StateMachine implements AutoCloseable {
         this.members = new CurrentMembershipView(() -> current.get().cluster);
         this.reader = new StateReader(current, headers);
         this.maintenance = new StoreMaintenance(current, headers);
+        this.timeTravel = new TimeTravelReader(current, headers, environment.clock());
         initial.registerGauges(environment.memory());
     }
 
@@ -167,7 +170,12 @@ public final class StateMachine implements AutoCloseable {
         }
         var command = Command.requestOf(payload);
         long requestId = command.hasHeader() ? command.getHeader().getID() : command.getID(); // spec FM-38
-        return current.get().executor.execute(command).toApplyResult(requestId, CommandOp.of(command));
+        var state = current.get();
+        long revision = state.store.revision();
+        var result = state.executor.execute(command);
+        state.times.record(command.getUnixMillis(), revision, state.store.revision());
+        if (result.compacted()) state.times.trim(state.store.compactedRevision());
+        return result.toApplyResult(requestId, CommandOp.of(command));
     }
 
     private ApplyResult applyConfChange(Payload payload) {
@@ -178,12 +186,30 @@ public final class StateMachine implements AutoCloseable {
     /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
     public BufferedBackend.@Nullable Flush beginFlush() {
         var state = current.get();
+        state.times.writeIfChanged();
         return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
     }
 
     /** Returns the read path for Range and read-only Txn requests. */
     public StateReader reader() {
         return reader;
+    }
+
+    /** Returns the read path for times, past changes and undo previews. */
+    public TimeTravelReader timeTravel() {
+        return timeTravel;
+    }
+
+    /** Returns the {@code unix_millis} for a command that is proposed now: 0 until all members know that field. */
+    public long proposalMillis() {
+        return proposalMillis(members.version());
+    }
+
+    /** Like {@link #proposalMillis()}, for a cluster whose members all support this version. */
+    public long proposalMillis(@Nullable ServerVersion version) {
+        return version != null && version.has(Feature.EXTENSIONS)
+                ? environment.clock().epochMillis()
+                : 0;
     }
 
     /** Returns the operations for hashing, copying, measuring and defragmenting the store. */
@@ -197,8 +223,12 @@ public final class StateMachine implements AutoCloseable {
      * that all members agree (spec MT-7, MT-8).
      */
     public @Nullable EtcdError checkQuota(InternalRaftRequest request) {
+        return checkQuota(SpaceCost.of(request));
+    }
+
+    /** Like {@link #checkQuota(InternalRaftRequest)}, for a request that needs this much space. */
+    public @Nullable EtcdError checkQuota(long costBytes) {
         if (options.quotaBytes() <= 0) return null;
-        long costBytes = SpaceCost.of(request);
         return costBytes > 0 && current.get().backend.sizeBytes() + costBytes >= options.quotaBytes()
                 ? EtcdError.NO_SPACE
                 : null;
@@ -277,6 +307,7 @@ public final class StateMachine implements AutoCloseable {
     @Override
     public void close() {
         var state = current.get();
+        state.times.writeIfChanged();
         state.consistentIndex.writeIfAdvanced(state.backend);
         state.backend.close();
     }

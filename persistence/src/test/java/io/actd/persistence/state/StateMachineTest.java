@@ -51,6 +51,7 @@ class StateMachineTest {
     @Test
     void closed_readsAreRejected() {
         machine.apply(command().setPut(put("k", "v")));
+        machine.reopen(); // empties the record cache
         machine.state().close();
         assertEquals(EtcdError.STOPPED, errorOf(machine.state().reader().range(get("k").build())));
         assertEquals(

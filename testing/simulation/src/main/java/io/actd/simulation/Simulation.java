@@ -14,6 +14,7 @@ import io.actd.simulation.client.LeaseClient;
 import io.actd.simulation.client.LivenessChecker;
 import io.actd.simulation.client.PermissionClient;
 import io.actd.simulation.client.Recorder;
+import io.actd.simulation.client.UndoClient;
 import io.actd.simulation.client.WatchWorkload;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.SimulatedNetwork;
@@ -361,6 +362,7 @@ public final class Simulation {
         private final @Nullable PermissionClient permissionClient;
         private final WatchWorkload watches;
         private final Compactor compactor;
+        private final @Nullable UndoClient undoClient;
 
         Clients() {
             var settings = plan.clients();
@@ -391,6 +393,8 @@ public final class Simulation {
                     settings.watchStreams(), hosts, recorder, queue, random.split(), Simulation.this::reportViolation);
             compactor = new Compactor(
                     hosts, recorder, queue, random.split(), watches.log()::seenRevision, settings.compactEveryNanos());
+            boolean undoes = plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 2;
+            undoClient = undoes ? new UndoClient(hosts, recorder, queue, random.split()) : null;
         }
 
         void start() {
@@ -399,6 +403,7 @@ public final class Simulation {
             if (permissionClient != null) permissionClient.start();
             watches.start();
             compactor.start();
+            if (undoClient != null) undoClient.start();
         }
 
         /** Starts another client, which calls only this host and makes no long pauses. */
@@ -417,6 +422,7 @@ public final class Simulation {
             if (permissionClient != null) permissionClient.stop();
             watches.stopCancelling();
             compactor.stop();
+            if (undoClient != null) undoClient.stop();
         }
 
         /**
@@ -426,6 +432,7 @@ public final class Simulation {
         boolean isDone(FinalChecks finalChecks) {
             return finalChecks.hasConverged(watches.log().seenRevision())
                     && compactor.isIdle()
+                    && (undoClient == null || undoClient.isIdle())
                     && clients.stream().allMatch(KvClient::isIdle)
                     && leaseClients.stream().allMatch(LeaseClient::isIdle)
                     && (permissionClient == null || permissionClient.isIdle())

@@ -21,6 +21,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.UndoRequest;
 import java.util.function.Supplier;
 
 /** Executes requests as the API layer does after its checks, but without a network. Runs in the member's process. */
@@ -46,6 +47,11 @@ final class SimulatedApi {
             case CompactionRequest compaction -> write(member, command(member).setCompaction(compaction), callback);
             case LeaseGrantRequest grant -> write(member, command(member).setLeaseGrant(grant), callback);
             case LeaseRevokeRequest revoke -> write(member, command(member).setLeaseRevoke(revoke), callback);
+            case UndoRequest undo -> {
+                if (member.state().members().allows(Feature.EXTENSIONS))
+                    write(member, command(member).setUndo(undo), callback);
+                else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+            }
             case LeaseKeepAliveRequest keepAlive -> member.keepAlive(keepAlive.getID(), callback);
             case LeaseTimeToLiveRequest timeToLive ->
                 member.timeToLive(timeToLive.getID(), timeToLive.getKeys(), callback);
@@ -85,7 +91,10 @@ final class SimulatedApi {
     }
 
     private static void write(MemberApi member, InternalRaftRequest.Builder request, ResponseCallback callback) {
-        member.propose(Command.of(request.build()), callback);
+        member.propose(
+                Command.of(
+                        request.setUnixMillis(member.state().proposalMillis()).build()),
+                callback);
     }
 
     private static void read(MemberApi member, Supplier<Outcome> read, ResponseCallback callback) {

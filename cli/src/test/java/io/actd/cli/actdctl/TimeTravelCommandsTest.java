@@ -1,0 +1,105 @@
+package io.actd.cli.actdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.cli.common.PointInTime;
+import io.actd.node.Actd;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code get --at}, {@code changes} and {@code undo}. */
+class TimeTravelCommandsTest {
+    static final String TIME = "20[-0-9]+T[:0-9]+\\.[0-9]{3}";
+
+    private static Actd server;
+    private static ActdctlRunner tool;
+    private static String beforeFirstWrite;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        server = TestServer.start(directory);
+        tool = new ActdctlRunner(server.clientUrls().getFirst());
+        beforeFirstWrite = betweenWrites();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    /** Returns a time that is after all earlier writes and before all later ones. */
+    static String betweenWrites() {
+        long now = System.currentTimeMillis();
+        while (System.currentTimeMillis() == now) Thread.onSpinWait();
+        return PointInTime.exactText(now);
+    }
+
+    /** Writes two keys, then changes one, deletes the other and adds a third. Returns the time between the two steps. */
+    private static String damage(String prefix) {
+        tool.run("put", prefix + "a", "1");
+        tool.run("put", prefix + "b", "1");
+        var time = betweenWrites();
+        tool.run("put", prefix + "a", "2");
+        tool.run("del", prefix + "b");
+        tool.run("put", prefix + "c", "3");
+        return time;
+    }
+
+    @Test
+    void getAndDiffAtATime_needNoBackup() {
+        var time = damage("g/");
+        assertEquals(
+                "g/a\n1\ng/b\n1\n",
+                tool.run("get", "g/", "--prefix", "--at", time).out());
+        assertEquals(new ActdctlRunner.Result(0, "", ""), tool.run("get", "g/a", "--at", beforeFirstWrite));
+        assertEquals(
+                "- g/a 1\n+ g/a 2\n- g/b 1\n+ g/c 3\n",
+                tool.run("diff", "g/", "--from", time).out());
+        var tooOld = tool.run("get", "g/a", "--at", "2001-01-01T00:00").err();
+        assertTrue(tooOld.contains("before the cluster began to record times"), tooOld);
+    }
+
+    @Test
+    void changes_includeDeletedKeys() {
+        var time = damage("c/");
+        var end = betweenWrites();
+        tool.run("put", "c/later", "x");
+        assertEquals(
+                "PUT \"c/a\" \"2\"\nDELETE \"c/b\" \"1\"\nPUT \"c/c\" \"3\"\n",
+                tool.run("changes", "c/", "--from", time, "--to", end).out().replaceAll("[0-9]+ " + TIME + " ", ""));
+        assertEquals(
+                "PUT \"c/later\"\n",
+                tool.run("changes", "c/", "--newest-first", "--limit", "1", "--keys-only")
+                        .out()
+                        .replaceAll("[0-9]+ " + TIME + " ", ""));
+        assertTrue(tool.run("changes", "--from", "soon").err().contains("--from soon: use a revision"));
+    }
+
+    @Test
+    void undo_previewsAndNeedsConfirmation() {
+        var time = damage("u/");
+        assertEquals(
+                """
+                - "u/a" "2"
+                + "u/a" "1"
+                + "u/b" "1"
+                - "u/c" "3"
+                Back to revision N: 1 to create, 1 to update, 1 to delete
+                """,
+                tool.run("undo", "u/", "--to", time, "--dry-run").out().replaceAll("revision [0-9]+", "revision N"));
+        assertEquals(1, tool.runWith("n\n", "undo", "u/", "--to", time).exitCode());
+        assertTrue(tool.run("undo", "u/", "--to", time).err().contains("use --yes"));
+        assertEquals("u/a\n2\nu/c\n3\n", tool.run("get", "u/", "--prefix").out());
+
+        var damaged = betweenWrites();
+        assertTrue(tool.runWith("y\n", "undo", "u/", "--to", time).out().endsWith("1 created, 1 updated, 1 deleted\n"));
+        assertEquals("u/a\n1\nu/b\n1\n", tool.run("get", "u/", "--prefix").out());
+        assertTrue(tool.run("undo", "u/", "--to", time).out().startsWith("Nothing to undo"));
+        assertEquals(0, tool.run("undo", "u/", "--to", damaged, "--yes").exitCode());
+        assertEquals("u/a\n2\nu/c\n3\n", tool.run("get", "u/", "--prefix").out());
+    }
+}

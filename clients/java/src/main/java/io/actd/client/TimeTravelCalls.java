@@ -1,0 +1,78 @@
+package io.actd.client;
+
+import io.actd.client.Call.Idempotency;
+import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.RevisionAtRequest;
+import io.actd.protocol.extension.RevisionAtResponse;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UndoResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The RPCs RevisionAt, Changes and Undo as futures, which complete on a network thread. */
+record TimeTravelCalls(ActiveCalls calls) {
+    CompletableFuture<Long> revisionAt(Instant time) {
+        var request = RevisionAtRequest.newBuilder()
+                .setUnixMillis(time.toEpochMilli())
+                .build();
+        return calls.call(
+                ExtensionGrpc.getRevisionAtMethod(), request, RevisionAtResponse::getRevision, Idempotency.READ_ONLY);
+    }
+
+    CompletableFuture<List<TimedChange>> changes(Keys keys, long afterRevision, long toRevision) {
+        var request = ChangesRequest.newBuilder()
+                .setKey(ProtoConverter.bytes(keys.from()))
+                .setRangeEnd(ProtoConverter.bytes(keys.end()))
+                .setAfterRevision(afterRevision)
+                .setToRevision(toRevision);
+        return remainingChanges(request, new ArrayList<>());
+    }
+
+    private CompletableFuture<List<TimedChange>> remainingChanges(
+            ChangesRequest.Builder request, List<TimedChange> all) {
+        var call = calls.call(
+                ExtensionGrpc.getChangesMethod(), request.build(), Function.identity(), Idempotency.READ_ONLY);
+        return call.thenCompose(page -> {
+            for (var change : page.getChangesList()) {
+                var time = change.getUnixMillis() == 0 ? null : Instant.ofEpochMilli(change.getUnixMillis());
+                all.add(new TimedChange(ProtoConverter.change(change.getEvent()), time));
+            }
+            if (page.getNextPageToken().isEmpty()) return CompletableFuture.completedFuture(List.copyOf(all));
+            if (request.getToRevision() == 0)
+                request.setToRevision(page.getHeader().getRevision());
+            return remainingChanges(request.setPageToken(page.getNextPageToken()), all);
+        });
+    }
+
+    CompletableFuture<UndoResult> previewUndo(Keys keys, long toRevision) {
+        var request = undoRequest(keys, toRevision).setDryRun(true).build();
+        return calls.call(ExtensionGrpc.getUndoMethod(), request, TimeTravelCalls::result, Idempotency.READ_ONLY);
+    }
+
+    CompletableFuture<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {
+        var request =
+                undoRequest(keys, toRevision).setUnchangedSince(unchangedSince).build();
+        return calls.call(ExtensionGrpc.getUndoMethod(), request, TimeTravelCalls::result, Idempotency.AT_MOST_ONCE);
+    }
+
+    private static UndoRequest.Builder undoRequest(Keys keys, long toRevision) {
+        return UndoRequest.newBuilder()
+                .setKey(ProtoConverter.bytes(keys.from()))
+                .setRangeEnd(ProtoConverter.bytes(keys.end()))
+                .setToRevision(toRevision);
+    }
+
+    private static UndoResult result(UndoResponse response) {
+        return new UndoResult(
+                response.getHeader().getRevision(),
+                response.getCreated(),
+                response.getUpdated(),
+                response.getDeleted(),
+                response.getSkipped(),
+                response.getEventsList().stream().map(ProtoConverter::change).toList());
+    }
+}

@@ -1,0 +1,140 @@
+package io.actd.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.testkit.Ports;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Times, past changes and undo, through the client. Authentication is enabled, and {@code app} may access {@code app/}. */
+class TimeTravelTest {
+    private static ServerUnderTest.Server server;
+    private static Store root;
+    private static Store app;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        var url = "http://127.0.0.1:" + Ports.free();
+        server = ServerUnderTest.ACTD.start(dir, url, Map.of("bcrypt-cost", "4"));
+        var settings = Settings.of(url).withTimeout(Duration.ofSeconds(30));
+        root = Store.connect(settings.withLogin("root", "secret"));
+        app = Store.connect(settings.withLogin("app", "secret"));
+        var auth = root.auth();
+        auth.addUser("root", "secret");
+        auth.grantRole("root", "root");
+        auth.addRole("app");
+        auth.grantPermission("app", Keys.prefix("app/"), AuthAdmin.Access.READWRITE);
+        auth.grantPermission("app", Keys.prefix("readable/"), AuthAdmin.Access.READ);
+        auth.addUser("app", "secret");
+        auth.grantRole("app", "app");
+        auth.enable();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        app.close();
+        root.close();
+        server.close();
+    }
+
+    /** Returns a time that is after all earlier writes and before all later ones. */
+    private static Instant betweenWrites() {
+        long now = System.currentTimeMillis();
+        while (System.currentTimeMillis() == now) Thread.onSpinWait();
+        return Instant.ofEpochMilli(now);
+    }
+
+    @Test
+    void undoInANamespace_restoresTheStateOfATime() {
+        try (var store = Store.connect(app.settings().withNamespace("app/ns/"))) {
+            store.put("a", "1");
+            var time = betweenWrites();
+            store.delete("a");
+            store.put("b", "2");
+            app.put("app/outside", "x");
+            long then = store.async().revisionAt(time).toCompletableFuture().join();
+
+            var changes = store.changes(Keys.all(), then, 0);
+            assertEquals(
+                    List.of("a", "b"),
+                    changes.stream().map(each -> each.change().key().toString()).toList());
+            assertEquals("1", changes.getFirst().change().previous().asString());
+            assertTrue(changes.getFirst().time().isAfter(time));
+            var preview = store.previewUndo(Keys.all(), then);
+            assertEquals(Bytes.of("a"), preview.changes().getFirst().key());
+            var stale = assertThrows(StoreException.class, () -> store.undo(Keys.all(), then, then));
+            assertEquals("ABORTED", stale.status());
+            assertEquals(
+                    new UndoResult(preview.revision() + 1, 1, 0, 1, 0, List.of()),
+                    store.undo(Keys.all(), then, preview.revision()));
+            assertEquals("1", store.get("a").orElseThrow().asString());
+            assertTrue(app.get("app/outside").isPresent());
+        }
+    }
+
+    @Test
+    void moreChangesThanOnePage_areAllRead() {
+        for (int txn = 0; txn < 11; txn++) {
+            var puts = IntStream.range(0, 100)
+                    .mapToObj(i -> Op.put("many/" + i, "v"))
+                    .toArray(Op[]::new);
+            root.when().then(puts).commit();
+        }
+        assertEquals(1100, root.changes(Keys.prefix("many/"), 0, 0).size());
+    }
+
+    @Test
+    void compactedTime_throwsCompactedException() {
+        root.put("compacted", "1");
+        var time = betweenWrites();
+        root.compact(root.put("compacted", "2"));
+        assertThrows(CompactedException.class, () -> root.revisionAt(time));
+    }
+
+    @Test
+    void rangeWithoutPermission_isDenied() {
+        long revision = root.put("readable/k", "v");
+        assertEquals(1, app.changes(Keys.prefix("readable/"), revision - 1, 0).size());
+        assertThrows(AccessDeniedException.class, () -> app.changes(Keys.all(), 0, 0));
+        assertThrows(AccessDeniedException.class, () -> app.previewUndo(Keys.prefix("readable/"), revision));
+        assertThrows(AccessDeniedException.class, () -> app.undo(Keys.prefix("readable/"), revision, revision));
+    }
+
+    @Test
+    void undoThatRejoinsALeaseOfOtherKeys_isDenied() {
+        long lease = root.grantLease(Duration.ofHours(1));
+        root.put(Op.put("private", "v").withLease(lease));
+        long then = root.put(Op.put("app/leased", "v").withLease(lease)).revision();
+        app.delete("app/leased");
+        assertThrows(AccessDeniedException.class, () -> app.undo(Keys.key("app/leased"), then, then + 1));
+        assertEquals(1, root.undo(Keys.key("app/leased"), then, then + 1).created());
+    }
+
+    @Test
+    void undoBeyondTheBackendQuota_failsWithNoSpace(@TempDir Path dir) throws Exception {
+        var url = "http://127.0.0.1:" + Ports.free();
+        try (var small = ServerUnderTest.ACTD.start(dir, url, Map.of("quota-backend-bytes", "" + (8 << 20)));
+                var store = Store.connect(Settings.of(small.url()).withTimeout(Duration.ofSeconds(30)))) {
+            long then = 0;
+            var value = new byte[1 << 20];
+            new Random(1).nextBytes(value);
+            for (int i = 0; i < 5; i++)
+                then = store.put(Op.put(Bytes.of("k" + i), Bytes.of(value))).revision();
+            long to = then;
+            store.delete(Op.delete(Keys.all()));
+            var failure = assertThrows(StoreException.class, () -> store.undo(Keys.all(), to, to + 1));
+            assertEquals("etcdserver: mvcc: database space exceeded", failure.getMessage());
+        }
+    }
+}

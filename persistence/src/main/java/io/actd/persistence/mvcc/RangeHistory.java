@@ -1,0 +1,202 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads how a key range has changed. Each method visits the keys of the range once in the index, and reads only the
+ * records that it returns.
+ *
+ * <p>Results do not depend on the progress of a compaction at or below the oldest revision that they are asked for. A
+ * caller other than the writer must check {@link MvccStore#compactedRevision} afterwards, and expect a
+ * {@link ReadCompactedException}.
+ */
+public final class RangeHistory {
+    /** The size of the records that are in memory at once, unless a single change needs more. */
+    public static final int PAGE_BYTES = 1 << 20;
+
+    /** The place of a change in the order of all changes. */
+    public record Position(long main, int sub) implements Comparable<Position> {
+        /** Returns the position between a revision and the next. */
+        public static Position endOf(long revision) {
+            return new Position(revision, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            return main == other.main ? Integer.compare(sub, other.sub) : Long.compare(main, other.main);
+        }
+    }
+
+    /**
+     * One page of changes.
+     *
+     * @param events with {@code prev_kv}
+     * @param last the position of the last event if more follow, otherwise null
+     */
+    public record Page(List<Event> events, @Nullable Position last) {}
+
+    /**
+     * Upper bounds for the work of {@link #differences}.
+     *
+     * @param keys the keys that it compares
+     * @param bytes the size of their records at both revisions
+     * @param oldKeys how many of these keys existed at the earlier revision
+     * @param oldKeyBytes the size of those keys
+     * @param oldBytes the size of their key-values at that revision
+     */
+    public record Extent(long keys, long bytes, long oldKeys, long oldKeyBytes, long oldBytes) {}
+
+    /** A key at two revisions; null where it did not exist. */
+    public record Difference(
+            @Nullable KeyValue earlier, @Nullable KeyValue later) {}
+
+    /** Two positions in the history of a key; -1 where the key did not exist. */
+    private record Pair(KeyHistory history, int earlier, int later) {
+        int bytes(int at) {
+            return at < 0 ? 0 : history.recordBytes(at);
+        }
+
+        long bytes() {
+            return (long) bytes(earlier) + bytes(later);
+        }
+    }
+
+    private record Change(Position position, KeyHistory history, int at) {}
+
+    private final KeySlice slice;
+    private final KeyValueReader records;
+
+    RangeHistory(KeySlice slice, KeyValueReader records) {
+        this.slice = slice;
+        this.records = records;
+    }
+
+    /** Returns the first changes between two positions, both exclusive: at most {@code limit}, and about {@link #PAGE_BYTES}. */
+    public Page changes(Position after, Position before, boolean newestFirst, int limit) {
+        var found = firstChanges(after, before, newestFirst, limit + 1);
+        var pairs = new ArrayList<Pair>();
+        long bytes = 0;
+        for (var change : found) {
+            var pair = new Pair(change.history, live(change.history, change.at - 1), live(change.history, change.at));
+            bytes += pair.bytes();
+            if (pairs.size() == limit || (bytes > PAGE_BYTES && !pairs.isEmpty())) break;
+            pairs.add(pair);
+        }
+        var events = new ArrayList<Event>();
+        for (var change : read(pairs, after.main)) {
+            var event = Event.newBuilder();
+            if (change.earlier != null) event.setPrevKv(change.earlier);
+            if (change.later != null) event.setKv(change.later);
+            else {
+                long revision = found.get(events.size()).position.main;
+                event.setType(Event.EventType.DELETE)
+                        .setKv(KeyValueDecoder.deleted(event.getPrevKv().getKey(), revision));
+            }
+            events.add(event.build());
+        }
+        return new Page(events, events.size() < found.size() ? found.get(events.size() - 1).position : null);
+    }
+
+    private List<Change> firstChanges(Position after, Position before, boolean newestFirst, int limit) {
+        Comparator<Change> ascending = Comparator.comparing(Change::position);
+        var order = newestFirst ? ascending.reversed() : ascending;
+        var best = new PriorityQueue<>(order.reversed());
+        // Keys are often written in ascending order; then this direction finds the best changes first.
+        for (var keys = newestFirst ? slice.descending() : slice.ascending(); keys.next(); ) {
+            var history = keys.history();
+            int first = history.find(after.main - 1) + 1;
+            int last = history.find(before.main);
+            for (int i = 0; i <= last - first; i++) {
+                int at = newestFirst ? last - i : first + i;
+                var change = new Change(new Position(history.main(at), history.sub(at)), history, at);
+                if (change.position.compareTo(after) <= 0 || change.position.compareTo(before) >= 0) continue;
+                if (best.size() == limit && order.compare(change, Objects.requireNonNull(best.peek())) > 0) break;
+                best.add(change);
+                if (best.size() > limit) best.remove();
+            }
+        }
+        return best.stream().sorted(order).toList();
+    }
+
+    /** Returns the first key that was put or deleted after a revision, or null if there is none. */
+    public @Nullable ByteString firstChangedAfter(long revision) {
+        for (var keys = slice.ascending(); keys.next(); ) {
+            var history = keys.history();
+            if (history.main(history.size() - 1) > revision) return ByteString.copyFrom(keys.key());
+        }
+        return null;
+    }
+
+    /** Measures the differences between two revisions. Reads only the index. */
+    public Extent extent(long earlier, long later) {
+        long count = 0;
+        long bytes = 0;
+        long oldKeys = 0;
+        long oldKeyBytes = 0;
+        long oldBytes = 0;
+        for (var keys = slice.ascending(); keys.next(); ) {
+            var pair = pair(keys.history(), earlier, later);
+            if (pair.earlier == pair.later) continue;
+            count++;
+            bytes += pair.bytes();
+            if (pair.earlier < 0) continue;
+            oldKeys++;
+            oldKeyBytes += keys.key().length;
+            oldBytes += pair.bytes(pair.earlier);
+        }
+        return new Extent(count, bytes, oldKeys, oldKeyBytes, oldBytes);
+    }
+
+    /**
+     * Passes each key that was written between two revisions and exists at one of them to {@code action}, in ascending
+     * order. The writer may put or delete that key in the action.
+     */
+    public void differences(long earlier, long later, Consumer<Difference> action) {
+        var pairs = new ArrayList<Pair>();
+        long bytes = 0;
+        for (var keys = slice.ascending(); keys.next(); ) {
+            var pair = pair(keys.history(), earlier, later);
+            if (pair.earlier == pair.later) continue;
+            pairs.add(pair);
+            bytes += pair.bytes() + MvccStore.MIN_KEY_COST_BYTES;
+            if (bytes < PAGE_BYTES) continue;
+            read(pairs, earlier).forEach(action);
+            pairs.clear();
+            bytes = 0;
+        }
+        read(pairs, earlier).forEach(action);
+    }
+
+    private static Pair pair(KeyHistory history, long earlier, long later) {
+        return new Pair(history, live(history, history.find(earlier)), live(history, history.find(later)));
+    }
+
+    private static int live(KeyHistory history, int at) {
+        return at < 0 || history.isTombstone(at) ? -1 : at;
+    }
+
+    private List<Difference> read(List<Pair> pairs, long oldestRevision) {
+        // A put can be the later half of one change and the earlier half of another, so it may be selected twice.
+        var selection = new RangeSelection();
+        for (var pair : pairs) {
+            if (pair.earlier >= 0) selection.add(pair.history, pair.earlier);
+            if (pair.later >= 0) selection.add(pair.history, pair.later);
+        }
+        var keyValues = records.getAll(selection);
+        if (keyValues == null) throw new ReadCompactedException(oldestRevision);
+        var next = keyValues.iterator();
+        var differences = new ArrayList<Difference>(pairs.size());
+        for (var pair : pairs)
+            differences.add(new Difference(pair.earlier < 0 ? null : next.next(), pair.later < 0 ? null : next.next()));
+        return differences;
+    }
+}
