@@ -65,6 +65,8 @@ spec:
   replicas: 3
   # Bootstrap needs all members running. Rolling updates still replace one pod at a time.
   podManagementPolicy: Parallel
+  # Lets clients reconnect to a restarted member before the next one stops.
+  minReadySeconds: 10
   selector:
     matchLabels: {app.kubernetes.io/name: actd}
   template:
@@ -75,6 +77,7 @@ spec:
         prometheus.io/port: "2379"
     spec:
       automountServiceAccountToken: false
+      # Covers the preStop hook, the leadership transfer and open calls (docs/how-to/rolling-restart.md).
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -113,6 +116,10 @@ spec:
           resources:
             requests: {cpu: 500m, memory: 2Gi, ephemeral-storage: 100Mi}
             limits: {cpu: "2", memory: 2Gi, ephemeral-storage: 1Gi}
+          # Keeps accepting connections until the pod has left the Service on all nodes.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
           # Allows ten minutes for loading a large store.
           startupProbe:
             httpGet: {path: /livez, port: client}

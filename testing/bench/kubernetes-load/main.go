@@ -3,6 +3,7 @@
 //
 // It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
 // a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
+// The workload "restart" differs: see observeRestart.
 package main
 
 import (
@@ -42,10 +43,14 @@ type run struct {
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
 	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
-	name := flag.String("workload", "prepare", "prepare, list, stream, watch, consistent-read, update or create")
+	name := flag.String("workload", "prepare", "prepare, list, stream, watch, consistent-read, update, create or restart")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started")
 	flag.Parse()
+	if *name == "restart" {
+		observeRestart(strings.Split(*endpoints, ","), *clients)
+		return
+	}
 	workload := workloads[*name]
 	if workload == nil {
 		log.Fatalf("unknown workload %q", *name)

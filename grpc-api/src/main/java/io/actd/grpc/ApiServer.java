@@ -63,6 +63,7 @@ public final class ApiServer {
     private final CallPipeline pipeline;
     private final GrpcHandler grpcHandler;
     private final HttpEndpoints httpEndpoints;
+    private final HealthService health;
 
     /**
      * Loads many classes, so call it while the member is still joining its cluster.
@@ -77,7 +78,8 @@ public final class ApiServer {
         this.materializer = SystemMaterializer.get(system).materializer();
         this.limits = new ClientLimits(config.connections().maxPerAddress(), metrics);
         var access = new AccessControl(member, config.auth());
-        var table = registerServices(system, member, access, config, metrics, serving, limits);
+        this.health = new HealthService(serving);
+        var table = registerServices(system, member, access, config, metrics, health, limits);
         var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
         this.pipeline = new CallPipeline(member, access::admit, metrics, system, config.electionTimeout(), audit);
         var timeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
@@ -116,7 +118,7 @@ public final class ApiServer {
             AccessControl access,
             ApiConfig config,
             ApiMetrics metrics,
-            BooleanSupplier serving,
+            HealthService health,
             ClientLimits limits) {
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
         var proposer = new Proposer(member, member, access, config.requests().maxRequestBytes());
@@ -137,13 +139,18 @@ public final class ApiServer {
                 Extension.description,
                 new ExtensionService(
                         new UsageCalls(member, proposer, access), new TimeTravel(member, proposer, access)));
-        table.add(Health.description, new HealthService(serving));
+        table.add(Health.description, health);
         return table;
     }
 
+    /** Tells the clients that watch the gRPC health service that this member is about to stop. */
+    public void announceShutdown() {
+        health.announceShutdown();
+    }
+
     /**
-     * Fails open streams and blocking calls with {@code etcdserver: server stopped} (spec W-33). Call it before
-     * stopping the ports.
+     * Fails endless streams and blocking calls with {@code etcdserver: server stopped} (spec W-33). Call it after
+     * {@link ClientPort#drain}, so that clients resume them on another member.
      */
     public void stop() {
         pipeline.stop();

@@ -21,6 +21,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -446,6 +447,28 @@ class LimitsTest {
             socket.getOutputStream().write(frame(DATA, 0, 1, new byte[(1 << 14) + 1]), 0, 9);
             assertEquals(FRAME_SIZE_ERROR, next(socket, GOAWAY)[7]);
             assertTrue(awaitClosed(socket));
+        }
+    }
+
+    @Test
+    void requestCrossesFirstGoAway_isServed() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            next(socket, SETTINGS);
+            var stopped = server.stopServing(Duration.ofMinutes(1));
+            assertEquals(
+                    Integer.MAX_VALUE, ByteBuffer.wrap(next(socket, GOAWAY)).getInt());
+            var ping = next(socket, PING);
+            sendRequest(
+                    socket,
+                    1,
+                    "/etcdserverpb.KV/Put",
+                    PutRequest.newBuilder().setKey(bytes("k")).build());
+            next(socket, DATA);
+            send(socket, PING, 1, 0, ping);
+            assertEquals(1, ByteBuffer.wrap(next(socket, GOAWAY)).getInt());
+            assertTrue(awaitClosed(socket));
+            stopped.toCompletableFuture().get();
         }
     }
 

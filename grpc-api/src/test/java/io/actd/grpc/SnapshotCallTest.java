@@ -27,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -85,6 +86,18 @@ class SnapshotCallTest {
             throw new UncheckedIOException(e);
         }
         return records;
+    }
+
+    @Test
+    void serverStopsDuringSnapshot_finishesIt() throws Exception {
+        try (var server = TestServer.start(directory.resolve("member"))) {
+            var put = PutRequest.newBuilder().setKey(bytes("k")).setValue(ByteString.copyFrom(new byte[1 << 20]));
+            for (int i = 0; i < 16; i++) new TestCalls(server).put(put.build());
+            var parts = snapshot(server);
+            assertTrue(parts.hasNext());
+            server.stopServing(Duration.ofMinutes(1));
+            assertEquals(16, records(save(parts), "key").size());
+        }
     }
 
     @Test

@@ -174,6 +174,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Stops serving clients as a member does. */
     public CompletionStage<Done> stopServing(Duration grace) {
+        server.drain().toCompletableFuture().join();
         api.stop();
         return server.stop(grace);
     }

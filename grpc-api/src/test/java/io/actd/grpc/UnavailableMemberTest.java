@@ -17,6 +17,8 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.health.HealthCheckRequest;
+import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.lock.LockResponse;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -121,6 +123,23 @@ class UnavailableMemberTest {
                     "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", errorOf(() -> calls.grant(60, 0)));
             assertEquals(logged, server.member().status().commitIndex()); // rejected writes do not reach the log
             assertEquals(0, calls.get("k").getCount());
+        }
+    }
+
+    @Test
+    void stoppingServer_tellsHealthWatchers(@TempDir Path dir) throws Exception {
+        try (var server = TestServer.start(dir)) {
+            var responses = StreamCallsTest.serverStream(
+                    server.channel(),
+                    "grpc.health.v1.Health/Watch",
+                    HealthCheckRequest.getDefaultInstance(),
+                    HealthCheckResponse.getDefaultInstance());
+            assertEquals(
+                    HealthCheckResponse.ServingStatus.SERVING, responses.next().getStatus());
+            server.api().announceShutdown();
+            assertEquals(
+                    HealthCheckResponse.ServingStatus.NOT_SERVING,
+                    responses.next().getStatus());
         }
     }
 

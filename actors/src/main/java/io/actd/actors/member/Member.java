@@ -5,7 +5,6 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.persistence.wal.WalExtension;
-import io.actd.protocol.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +44,12 @@ public final class Member {
     /** Stops the member gracefully. {@code replyTo} is notified once its files are flushed and closed. */
     public record Stop(ActorRef<Done> replyTo) implements Command {}
 
+    /**
+     * The first step of a graceful stop: a leader transfers its leadership, and the member keeps serving. {@code replyTo} is notified
+     * within two election timeouts, whether or not the transfer has succeeded. Send it only to a member that is ready.
+     */
+    public record PrepareStop(ActorRef<Done> replyTo) implements Command {}
+
     private record Opened(MemberFiles files) implements Command {}
 
     private record OpenFailed(Throwable reason) implements Command {}
@@ -67,7 +72,13 @@ public final class Member {
         INSTANCE
     }
 
-    record TransferCompleted(Outcome outcome) implements Command {}
+    /** The handover that was started for a {@link PrepareStop} has ended. */
+    record StopPrepared(ActorRef<Done> replyTo) implements Command {}
+
+    /** The handover that was started for a {@link Stop} has ended. */
+    enum HandoverEnded implements Command {
+        INSTANCE
+    }
 
     record FilesClosed(@Nullable Throwable failure) implements Command {}
 
@@ -167,7 +178,8 @@ public final class Member {
         var actors = new MemberActors(context, config, dependencies, files, facade, pending, listener(facade, self));
         onOpened.accept(facade);
         earlyStops.forEach(self::tell);
-        return running(actors, new MemberShutdown(context, facade, actors, files, blocking, ready));
+        return running(
+                actors, new MemberShutdown(context, facade, actors, files, blocking, ready, config.electionTimeout()));
     }
 
     private static MemberActors.Listener listener(MemberFacade facade, ActorRef<Command> self) {
@@ -202,6 +214,8 @@ public final class Member {
                 .onMessage(StoreChecked.class, checked -> onStoreChecked(checked.consistent(), shutdown))
                 .onMessageEquals(Removed.INSTANCE, () -> onRemoved(actors, shutdown))
                 .onMessageEquals(GracePeriodOver.INSTANCE, shutdown::stopActors)
+                .onMessage(PrepareStop.class, shutdown::onPrepareStop)
+                .onMessage(StopPrepared.class, shutdown::onStopPrepared)
                 .onMessage(Stop.class, shutdown::onStop)
                 .onSignal(Terminated.class, shutdown::onChildTerminated)
                 .onSignal(PostStop.class, shutdown::onPostStop)

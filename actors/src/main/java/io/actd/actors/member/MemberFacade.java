@@ -25,10 +25,12 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.ResponseHeader;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -225,6 +227,11 @@ final class MemberFacade implements MemberApi {
     @Override
     public void transferLeadership(long to, ResponseCallback callback) {
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
+    }
+
+    /** See {@link RaftNode.FindReplicas}. */
+    void findReplicas(long index, Consumer<Set<Long>> reply) {
+        actors().raftNode().tell(new RaftNode.FindReplicas(index, reply));
     }
 
     /**

@@ -1,10 +1,8 @@
 package io.actd.actors.member;
 
-import io.actd.protocol.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
@@ -20,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * The behaviors of the {@link Member} guardian while it exits. A graceful stop has three phases:
  *
  * <ol>
- *   <li>a leader transfers its leadership (spec OP-62);
+ *   <li>a leader transfers its leadership ({@link LeadershipHandover}), unless {@link Member.PrepareStop} has done so;
  *   <li>new requests are rejected, and all actors stop;
  *   <li>the peers are notified, and the files are flushed and closed.
  * </ol>
@@ -40,8 +38,10 @@ final class MemberShutdown {
     private final MemberFiles files;
     private final Executor blocking;
     private final CompletableFuture<MemberApi> ready;
+    private final Duration electionTimeout;
     private final List<ActorRef<Done>> requesters = new ArrayList<>();
     private ExitReason exitReason = ExitReason.STOPPED;
+    private boolean prepared;
 
     /** @param ready failed with the cause if the member fails or is removed before it serves clients */
     MemberShutdown(
@@ -50,13 +50,15 @@ final class MemberShutdown {
             MemberActors actors,
             MemberFiles files,
             Executor blocking,
-            CompletableFuture<MemberApi> ready) {
+            CompletableFuture<MemberApi> ready,
+            Duration electionTimeout) {
         this.context = context;
         this.facade = facade;
         this.actors = actors;
         this.files = files;
         this.blocking = blocking;
         this.ready = ready;
+        this.electionTimeout = electionTimeout;
     }
 
     /** Makes the coming exit count as {@link ExitReason#FAILED}. */
@@ -72,26 +74,24 @@ final class MemberShutdown {
         ready.completeExceptionally(cause);
     }
 
-    /** Starts a graceful stop. */
-    Behavior<Member.Command> onStop(Member.Stop stop) {
-        requesters.add(stop.replyTo());
-        return transferLeadership();
+    Behavior<Member.Command> onPrepareStop(Member.PrepareStop prepare) {
+        var ended = new Member.StopPrepared(prepare.replyTo());
+        boolean started = startHandover(ended);
+        prepared = true;
+        return started ? Behaviors.same() : onStopPrepared(ended);
     }
 
-    private Behavior<Member.Command> onRepeatedStop(Member.Stop stop) {
-        requesters.add(stop.replyTo());
+    Behavior<Member.Command> onStopPrepared(Member.StopPrepared ended) {
+        ended.replyTo().tell(Done.getInstance());
         return Behaviors.same();
     }
 
-    private Behavior<Member.Command> transferLeadership() {
-        var transferee = chooseTransferee();
-        if (transferee.isEmpty()) return stopActors();
-        var self = context.getSelf();
-        facade.transferLeadership(transferee.getAsLong(), outcome -> self.tell(new Member.TransferCompleted(outcome)));
+    /** Starts a graceful stop. Even a prepared member may lead, if another one that stops has chosen it meanwhile. */
+    Behavior<Member.Command> onStop(Member.Stop stop) {
+        requesters.add(stop.replyTo());
+        if (!startHandover(Member.HandoverEnded.INSTANCE)) return stopActors();
         return Behaviors.receive(Member.Command.class)
-                .onMessage(
-                        Member.TransferCompleted.class,
-                        completed -> onTransferCompleted(completed.outcome(), transferee.getAsLong()))
+                .onMessageEquals(Member.HandoverEnded.INSTANCE, this::stopActors)
                 .onMessage(Member.Stop.class, this::onRepeatedStop)
                 .onSignal(Terminated.class, this::onChildTerminated)
                 .onSignal(PostStop.class, this::onPostStop)
@@ -99,31 +99,22 @@ final class MemberShutdown {
                 .build();
     }
 
-    /** Returns the voter that has been connected longest; empty if there is none or this member does not lead. */
-    private OptionalLong chooseTransferee() {
-        var voters = new TreeSet<>(facade.state().membership().voters());
-        voters.remove(facade.memberId());
-        var transferee = facade.connections().longestConnected(voters);
-        var log = context.getLog();
-        if (voters.isEmpty()) {
-            log.info("skipped leadership transfer for single voting member cluster");
-        } else if (!facade.status().isLeader()) {
-            log.info("skipped leadership transfer; local server is not leader");
-            return OptionalLong.empty();
-        } else if (transferee.isEmpty()) {
-            log.warn("leadership transfer failed: no other voter is connected");
-        }
-        return transferee;
+    private Behavior<Member.Command> onRepeatedStop(Member.Stop stop) {
+        requesters.add(stop.replyTo());
+        return Behaviors.same();
     }
 
-    private Behavior<Member.Command> onTransferCompleted(Outcome outcome, long transferee) {
-        if (outcome instanceof Outcome.Failure failure) {
-            context.getLog()
-                    .warn("leadership transfer failed: {}", failure.error().text());
-            // The transferee is stopping too: try another one.
-            if (!facade.connections().isConnected(transferee)) return transferLeadership();
+    /** Returns false if there is no leadership to transfer. */
+    private boolean startHandover(Member.Command whenEnded) {
+        boolean alone = facade.state().membership().voters().stream().allMatch(voter -> voter == facade.memberId());
+        if (!alone && facade.status().isLeader()) {
+            context.watchWith(context.spawnAnonymous(LeadershipHandover.create(facade, electionTimeout)), whenEnded);
+            return true;
         }
-        return stopActors();
+        if (prepared) return false;
+        if (alone) context.getLog().info("skipped leadership transfer for single voting member cluster");
+        else context.getLog().info("skipped leadership transfer; local server is not leader");
+        return false;
     }
 
     /** Stops all actors without a leadership transfer, and closes the files once none of them can write any more. */
@@ -131,7 +122,10 @@ final class MemberShutdown {
         facade.close();
         for (var child : context.getChildren()) context.stop(child);
         if (context.getChildren().isEmpty()) return closeFiles();
-        for (var child : context.getChildren()) context.watch(child);
+        for (var child : context.getChildren()) {
+            context.unwatch(child); // a handover is watched with a message of its own
+            context.watch(child);
+        }
         return Behaviors.receive(Member.Command.class)
                 .onSignal(Terminated.class, signal -> context.getChildren().isEmpty() ? closeFiles() : Behaviors.same())
                 .onMessage(Member.Stop.class, this::onRepeatedStop)

@@ -98,7 +98,7 @@ final class ClientRequests {
         return reads.takeReady(readId);
     }
 
-    /** Retries the reads if the leader stays the same. Otherwise they fail once the next one is known (spec RG-3). */
+    /** Retries the reads if the leader stays or transfers its leadership. Otherwise they fail once the next one is known (spec RG-3). */
     void onReadDropped(long readId) {
         reads.takeDropped(readId).forEach(batcher::retry);
     }

@@ -15,6 +15,8 @@ import io.actd.raft.RecoveredState;
 import io.actd.raft.SnapshotMetadata;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,7 @@ final class RaftDriver {
             case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
             case RaftNode.ChangeMembers change -> onChangeMembers(change);
             case RaftNode.TransferLeadership transfer -> onTransferLeadership(transfer);
+            case RaftNode.FindReplicas find -> find.reply().accept(replicasOf(find.index()));
             case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
             case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
                 throw new IllegalStateException("WAL was recovered twice");
@@ -141,6 +144,12 @@ final class RaftDriver {
         }
     }
 
+    private Set<Long> replicasOf(long index) {
+        return raft().membership().voters().stream()
+                .filter(voter -> raft().matchIndex(voter).orElse(-1) >= index)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     void startLeading() {
         dependencies.applier().actors().lessor().tell(new Lessor.Promoted(status().term()));
     }
@@ -155,6 +164,9 @@ final class RaftDriver {
     private void onReceive(Message message) {
         if (message instanceof Message.HeartbeatResponse response)
             effects.heartbeats().onResponse(response);
+        if (message instanceof Message.TimeoutNow) batcher().onLeadershipTransfer(message.term() + 1);
+        if (message instanceof Message.RequestVote vote && vote.leadershipTransfer())
+            batcher().onLeadershipTransfer(vote.term());
         if (!(message instanceof Message.ForwardedProposal proposal)) feed(new Event.Receive(message));
         else if (!status().isLeader() || deduplicator.accept(proposal, false)) submitForwarded(proposal);
     }

@@ -12,6 +12,8 @@ import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalWriter;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -77,6 +79,13 @@ public final class RaftNode extends RoleBehavior {
 
     /** Transfers leadership to member {@code to} (spec MT-12). The request waits in {@code PendingResponses}. */
     public record TransferLeadership(long to, long requestId) implements Shared {}
+
+    /**
+     * Asks which voters are known to have the log up to {@code index}. Only a leader knows any.
+     *
+     * @param reply called on the node's thread; must not block
+     */
+    public record FindReplicas(long index, Consumer<Set<Long>> reply) implements Shared {}
 
     /** A peer has acknowledged snapshot chunks. */
     public record SnapshotAcknowledged(SnapshotAck ack) implements Shared {}

@@ -22,6 +22,9 @@ final class RequestBatcher {
     private List<Payload> proposals = new ArrayList<>();
     private List<RaftNode.Read> reads = new ArrayList<>();
     private boolean hasRetriedReads;
+
+    /** The last term whose election was requested by the previous leader, 0 if none. */
+    private long transferTerm;
     /** Proposals to add to the batch on the next tick. */
     private final List<Command> deferred = new ArrayList<>();
 
@@ -65,6 +68,11 @@ final class RequestBatcher {
         hasRetriedReads = true;
     }
 
+    /** Records that the election of {@code term} is a leadership transfer, which fails no read. */
+    void onLeadershipTransfer(long term) {
+        transferTerm = Math.max(transferTerm, term);
+    }
+
     void reject(Command command, EtcdError error) {
         metrics.proposalFailed();
         pending.complete(command.requestId(), Outcome.failure(error));
@@ -82,7 +90,7 @@ final class RequestBatcher {
 
     /**
      * Removes and returns the batched reads. Rejects those attempted in another term, because the leader has changed
-     * (spec RG-3).
+     * (spec RG-3), unless it has changed by a transfer.
      */
     List<RaftNode.Read> takeReads(long term) {
         var taken = reads;
@@ -90,7 +98,8 @@ final class RequestBatcher {
         if (hasRetriedReads) {
             hasRetriedReads = false;
             taken.removeIf(read -> {
-                boolean leaderChanged = read.attemptedTerm() != 0 && read.attemptedTerm() != term;
+                boolean leaderChanged =
+                        read.attemptedTerm() != 0 && read.attemptedTerm() != term && term != transferTerm;
                 if (leaderChanged) read.task().reject(EtcdError.LEADER_CHANGED);
                 return leaderChanged;
             });

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.raft.Message;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,49 @@ class LeadershipTransferTest {
             ok(write);
             ok(follower.put("l", "v"));
             assertWritten(cluster, 2);
+        }
+    }
+
+    @Test
+    void readsPendingDuringTransfer_succeedOnAllMembers() {
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(1))) {
+            var leader = cluster.leader();
+            var transferee = cluster.follower();
+            long term = leader.api().status().term();
+            var requests = new AtomicInteger();
+            cluster.network.drop(message -> message instanceof PeerMessage.Raft(Message raft)
+                    && raft.term() == term
+                    && (raft instanceof Message.HeartbeatResponse
+                            || (raft instanceof Message.ReadIndexRequest && requests.incrementAndGet() > 0)));
+            var reads = cluster.all().stream().map(member -> member.get("k")).toList();
+            TestCluster.await("both followers asked", () -> requests.get() >= 2);
+            ok(leader.transferTo(transferee.id));
+            reads.forEach(TestMember::ok);
+        }
+    }
+
+    @Test
+    void stoppingLeader_avoidsRestartedAndLaggingVotersAndKeepsServing() {
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(1))) {
+            var first = cluster.leader();
+            var restarted = cluster.followers().getFirst();
+            var second = cluster.followers().getLast();
+            long term = first.api().status().term();
+            restarted.stop();
+            restarted.start();
+            ok(restarted.put("k", "v"));
+
+            TestMember.awaitResult(first.prepareStop());
+            assertEquals(second, cluster.leader());
+            ok(first.put("l", "v"));
+
+            // The voter that has been connected longest now lags.
+            cluster.network.drop(message -> message.to() == first.id
+                    && raftMessage(Message.AppendEntries.class).test(message));
+            ok(second.put("m", "v"));
+            TestMember.awaitResult(second.prepareStop());
+            assertEquals(restarted, cluster.leader());
+            assertEquals(term + 2, restarted.api().status().term());
         }
     }
 

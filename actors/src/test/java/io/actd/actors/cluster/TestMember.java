@@ -189,6 +189,13 @@ final class TestMember {
                 .toCompletableFuture();
     }
 
+    /** Completes when it has tried to transfer its leadership. */
+    CompletableFuture<Done> prepareStop() {
+        return AskPattern.<Member.Command, Done>ask(
+                        system(), Member.PrepareStop::new, Duration.ofSeconds(SECONDS), system().scheduler())
+                .toCompletableFuture();
+    }
+
     void awaitExit() {
         awaitResult(system().getWhenTerminated().toCompletableFuture());
         if (sockets != null) sockets.close();

@@ -113,13 +113,12 @@ public final class CallPipeline {
             counters.recordReceived(request.getSerializedSize());
             return request;
         });
-        return method.body()
-                .serve(counted, caller)
-                .via(streamKillSwitch.flow())
+        var responses = method.body().serve(counted, caller);
+        return (method.isFiniteStream() ? responses : responses.via(streamKillSwitch.flow()))
                 .via(new StreamLifecycle(counters, startNanos, caller, electionTimeout, member, audited));
     }
 
-    /** Fails all streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */
+    /** Fails all endless streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */
     public void stop() {
         streamKillSwitch.abort(new RpcException(EtcdError.STOPPED));
         blockingCalls.stop();

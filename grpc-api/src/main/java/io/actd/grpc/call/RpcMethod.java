@@ -22,6 +22,12 @@ public sealed interface RpcMethod {
         return descriptor().getFullName().equals("etcdserverpb.Maintenance.Status");
     }
 
+    /** True for the streams that end by themselves, which a stopping member finishes like unary calls. */
+    default boolean isFiniteStream() {
+        var name = descriptor().getFullName();
+        return name.equals("etcdserverpb.KV.RangeStream") || name.equals("etcdserverpb.Maintenance.Snapshot");
+    }
+
     /** One request, one response. */
     record Unary<Q extends Message>(
             MethodDescriptor descriptor,

@@ -15,11 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** {@code grpc.health.v1.Health}: the whole server is SERVING while its client ports accept connections (spec MD-5). */
 public final class HealthService implements Health {
     private final BooleanSupplier serving;
+    private final SharedKillSwitch shutdown = KillSwitches.shared("health");
 
     /** @param serving whether all client ports accept connections */
     public HealthService(BooleanSupplier serving) {
@@ -45,9 +48,19 @@ public final class HealthService implements Health {
     @Override
     @Requires(ANYBODY)
     public Source<HealthCheckResponse, NotUsed> watch(HealthCheckRequest request) {
-        var status = request.getService().isEmpty() ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN;
-        return Source.single(HealthCheckResponse.newBuilder().setStatus(status).build())
+        var statuses = request.getService().isEmpty()
+                ? Source.single(ServingStatus.SERVING)
+                        .concat(Source.<ServingStatus>never().via(shutdown.flow()))
+                        .concat(Source.single(ServingStatus.NOT_SERVING))
+                : Source.single(ServingStatus.SERVICE_UNKNOWN);
+        return statuses.map(status ->
+                        HealthCheckResponse.newBuilder().setStatus(status).build())
                 .concat(Source.never());
+    }
+
+    /** Sends NOT_SERVING to all watchers. */
+    public void announceShutdown() {
+        shutdown.shutdown();
     }
 
     private HealthCheckResponse status() {

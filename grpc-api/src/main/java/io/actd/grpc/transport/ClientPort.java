@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -46,6 +47,9 @@ import org.apache.pekko.stream.SystemMaterializer;
 public final class ClientPort {
     /** Event loops and TLS handshakes each get half of the CPUs, so neither can take them all from Raft. */
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+
+    /** How long a connection without requests stays open during a shutdown, for bytes that are on their way. */
+    static final Duration LINGER = Duration.ofMillis(100);
 
     /** A user event: the connection accepts no new request, and closes after its last response. */
     enum Event {
@@ -67,6 +71,8 @@ public final class ClientPort {
             THREADS, new DefaultThreadFactory("actd-client-io", true), NioIoHandler.newFactory());
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final CompletableFuture<Done> closed = new CompletableFuture<>();
+    private final CompletableFuture<Done> clientsNotified = new CompletableFuture<>();
+    private final AtomicBoolean draining = new AtomicBoolean();
     private final Channel listener;
     private final SocketAddress address;
 
@@ -146,6 +152,10 @@ public final class ClientPort {
             channel.closeFuture().addListener(done -> limits.removeConnection(client));
         }
         connections.add(channel);
+        if (draining.get()) { // accepted just before the listener closed
+            channel.close();
+            return;
+        }
         var connection = new ClientConnection(this, channel);
         channel.pipeline()
                 .addLast(
@@ -178,13 +188,27 @@ public final class ClientPort {
         return ((InetSocketAddress) address).getPort();
     }
 
-    /** Stops accepting, lets open requests finish within {@code grace}, and then closes all connections. */
+    /**
+     * Stops accepting, and tells the clients to send no further requests. The port closes when the open requests have finished.
+     * Idempotent.
+     *
+     * @return completes when that notice precedes all responses that are written later
+     */
+    public CompletionStage<Done> drain() {
+        if (draining.compareAndSet(false, true) && !loops.isShuttingDown()) {
+            listener.close().addListener(unbound -> {
+                connections.newCloseFuture().addListener(drained -> close());
+                connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
+                clientsNotified.complete(Done.getInstance());
+            });
+        }
+        return clientsNotified.applyToEither(closed, done -> done);
+    }
+
+    /** Drains the port, and closes the connections that are still open after {@code grace}. */
     public CompletionStage<Done> stop(Duration grace) {
-        if (loops.isShuttingDown()) return closed;
-        listener.close().addListener(unbound -> {
-            loops.schedule(this::close, grace.toNanos(), TimeUnit.NANOSECONDS);
-            connections.newCloseFuture().addListener(drained -> close());
-            connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
+        drain().thenRun(() -> {
+            if (!loops.isShuttingDown()) loops.schedule(this::close, grace.toNanos(), TimeUnit.NANOSECONDS);
         });
         return closed;
     }

@@ -65,6 +65,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** No further request is served. */
     private boolean closing;
 
+    /** The port is shutting down, but a request that is already on its way is still served. */
+    private boolean lingering;
+
     private Http1Handler(ClientConnection connection) {
         this.connection = connection;
         this.queuedMemory = connection.memory.reserve();
@@ -127,6 +130,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     private void begin(ChannelHandlerContext context, HttpRequest request) {
         var exchange = new RequestExchange(context, request);
         current = exchange;
+        closing |= lingering;
         var hosts = request.headers().getAll(HttpHeaderNames.HOST);
         if (request.decoderResult().isFailure()) {
             exchange.rejectMalformed(request.decoderResult().cause().getMessage());
@@ -158,8 +162,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ClientPort.Event.SHUTDOWN) {
-            closing = true;
-            if (current == null) context.close();
+            lingering = true;
+            if (current != null) closing = true;
+            else connection.schedule(() -> closeIfIdle(context), ClientPort.LINGER);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             closing = true;
             if (current == null || !current.body.isComplete() || current.isStreamingResponse()) {
@@ -169,6 +174,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
                 current.abandon();
             }
         }
+    }
+
+    private void closeIfIdle(ChannelHandlerContext context) {
+        if (current == null) context.close();
     }
 
     @Override

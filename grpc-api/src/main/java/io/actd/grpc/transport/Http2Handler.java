@@ -98,6 +98,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     private long idleFramesSinceNanos = System.nanoTime();
     private boolean receivedSincePing;
     private @Nullable Future<?> pingTimer;
+    private @Nullable Http2Shutdown shutdown;
 
     static Http2Handler create(ClientConnection client) {
         var connection = new DefaultHttp2Connection(true);
@@ -193,7 +194,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event == ClientPort.Event.SHUTDOWN) close(context, context.newPromise());
+        if (event == ClientPort.Event.SHUTDOWN) shutdown = Http2Shutdown.start(this, context, client);
     }
 
     @Override
@@ -322,6 +323,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         @Override
         public void onPingAckRead(ChannelHandlerContext context, long data) throws Http2Exception {
+            if (shutdown != null) shutdown.onPingAck(data);
             onIdleFrame();
         }
 

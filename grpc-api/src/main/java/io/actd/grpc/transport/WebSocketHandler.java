@@ -26,6 +26,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -50,6 +51,7 @@ import scala.Tuple2;
  */
 final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame> {
     private static final int MAX_FRAME_BYTES = 16 << 20;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
     /** Marks the response with which the handler accepts an upgrade. */
     static final AttributeKey<Accepted> ACCEPTED = AttributeKey.create("web-socket", Accepted.class);
@@ -154,6 +156,12 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         exchange.close();
+    }
+
+    /** A client that has sent no request yet would delay the shutdown. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == ClientPort.Event.SHUTDOWN) connection.schedule(connection::abort, SHUTDOWN_TIMEOUT);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Opens and closes a member's listeners: first those for metrics and health, later those for clients. */
 final class Listeners {
     private static final Logger log = LoggerFactory.getLogger(Listeners.class);
-    /** The grace period for in-flight calls. A watch never finishes, so a longer one would only delay shutdown. */
+    /** The grace period for requests on the metrics and management ports. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
     /** The metrics ports get the memory budgets of a heap of this size. */
@@ -50,6 +51,7 @@ final class Listeners {
     private final NodeMetrics metrics;
     private final Security security;
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
+    private final List<ClientPort> clientPorts = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
     /** Null until {@link #bindMember} is called. */
     private volatile @Nullable HttpEndpoints endpoints;
@@ -75,7 +77,10 @@ final class Listeners {
         var limits = new ClientLimits(api.connections().maxPerAddress(), metrics.api());
         // Separate budgets, so that an overloaded member still responds to probes.
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
-        open(config.urls().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
+        open(
+                config.urls().metrics(),
+                endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits),
+                port -> stops.add(() -> port.stop(GRACE_PERIOD)));
         for (var url : config.urls().management()) {
             var routes = PekkoManagement.get(system).getRoutes();
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
@@ -89,7 +94,7 @@ final class Listeners {
                 member, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
     }
 
-    /** True from the moment the last client port is open until just before the first one closes. */
+    /** True from the moment the last client port is open until a shutdown begins. */
     private boolean isServing() {
         return clientsOpen && !closing;
     }
@@ -116,14 +121,11 @@ final class Listeners {
      */
     void openClients(ApiServer api) throws StartupException {
         var urls = config.urls();
-        stops.add(() -> {
-            api.stop();
-            return CompletableFuture.completedFuture(Done.getInstance());
-        });
         clientUrls.addAll(open(
                 urls.clients(),
-                endpoint -> api.bind(endpoint, urls.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC)));
-        var http = open(urls.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP));
+                endpoint -> api.bind(endpoint, urls.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC),
+                clientPorts::add));
+        var http = open(urls.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add);
         clientsOpen = true;
         log.info("ready to serve client requests");
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
@@ -135,13 +137,13 @@ final class Listeners {
     }
 
     /** Returns the URLs with their actual ports. URLs that differ only in whether they use TLS share one socket. */
-    private List<String> open(List<Url> urls, Binder binder) throws StartupException {
+    private List<String> open(List<Url> urls, Binder binder, Consumer<ClientPort> onOpened) throws StartupException {
         var byAddress = urls.stream()
                 .collect(Collectors.groupingBy(Listeners::address, LinkedHashMap::new, Collectors.toList()));
         var open = new ArrayList<String>();
         for (var shared : byAddress.values()) {
             var port = bind(shared, binder);
-            stops.add(() -> port.stop(GRACE_PERIOD));
+            onOpened.accept(port);
             for (var url : shared)
                 open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
         }
@@ -193,9 +195,19 @@ final class Listeners {
         }
     }
 
-    /** Completes when all ports are closed and all calls have finished. */
-    CompletionStage<Done> close() {
+    /** Fails the readiness checks from now on. Clients are still served. */
+    void reportNotReady(ApiServer api) {
         closing = true;
+        api.announceShutdown();
+    }
+
+    /** Completes when the client ports are closed and their calls have finished. */
+    CompletionStage<Done> closeClients(MemberApi member, ApiServer api) {
+        return new ClientDrain(system, member, api, clientPorts).run().handle((nothing, failure) -> Done.getInstance());
+    }
+
+    /** Completes when the metrics and management ports are closed. */
+    CompletionStage<Done> closeMetrics() {
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());
     }

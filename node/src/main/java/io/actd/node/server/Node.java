@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running member with its actor system and listeners. Starts them in the order of spec OP-30, and stops them in that
- * of OP-62.
+ * A running member with its actor system and listeners. Starts them in the order of spec OP-30, and stops them in this
+ * order: report not ready, transfer leadership, drain the clients, close the metrics ports, stop the member.
  */
 public final class Node {
     private static final Logger log = LoggerFactory.getLogger(Node.class);
@@ -221,7 +221,7 @@ public final class Node {
         if (duplicateBootstrap.detected().isDone()) throw superseded;
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
-        addShutdownTasks();
+        addShutdownTasks(openedMember, clients);
         host.beforeServing(this::stop);
         listeners.openClients(clients);
     }
@@ -254,9 +254,15 @@ public final class Node {
         }
     }
 
-    private void addShutdownTasks() {
+    private void addShutdownTasks(MemberApi member, ApiServer clients) {
         var shutdown = CoordinatedShutdown.get(system);
-        shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "listeners", this::stopListeners);
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", () -> {
+            listeners.reportNotReady(clients);
+            return prepareStop(member);
+        });
+        shutdown.addTask(
+                CoordinatedShutdown.PhaseServiceUnbind(), "clients", () -> listeners.closeClients(member, clients));
+        shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "metrics", listeners::closeMetrics);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", this::stopMember);
     }
 
@@ -288,8 +294,10 @@ public final class Node {
                 .log("closed etcd server");
     }
 
-    private CompletionStage<Done> stopListeners() {
-        return listeners.close();
+    /** A member that has failed does not reply. */
+    private CompletionStage<Done> prepareStop(MemberApi member) {
+        return AskPattern.<Object, Done>ask(system, Member.PrepareStop::new, MEMBER_STOP_TIMEOUT, system.scheduler())
+                .applyToEither(member.whenExited().thenApply(exit -> Done.getInstance()), done -> done);
     }
 
     private CompletionStage<Done> stopMember() {

@@ -92,6 +92,11 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--clients", description = "compare actd's Java client with jetcd instead, on both servers")
     private boolean clients;
 
+    @Option(
+            names = "--restart",
+            description = "measure instead what 50 Go clients notice of a rolling restart of three members (needs Go)")
+    private boolean restart;
+
     private final PrintStream out = System.out;
 
     private enum Auth {
@@ -124,7 +129,8 @@ public final class Bench implements Callable<Integer> {
         if (growth)
             new ScalingBenchmark(seconds, warmUpSeconds)
                     .compare(startActd, startEtcd, only, Path.of("testing/bench/growth.svg"), out);
-        if (tasks || growth) return 0;
+        if (restart) RestartBenchmark.compare(startActd, startEtcd, out);
+        if (tasks || growth || restart) return 0;
         if (kubernetes) KubernetesBenchmark.buildGenerator();
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {

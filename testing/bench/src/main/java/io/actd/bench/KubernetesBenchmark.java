@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param warmUpSeconds for each workload and server
  */
 record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds) {
-    private static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
+    static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
     private static final Load PREPARE = new Load("prepare", "prepare", 16);
 
     /** Create is last, because it makes the store larger. */

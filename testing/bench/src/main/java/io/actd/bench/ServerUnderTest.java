@@ -114,6 +114,15 @@ final class ServerUnderTest implements AutoCloseable {
         launch(() -> processes.forEach(ExternalMember::relaunch));
     }
 
+    /** Stops one member with SIGTERM, starts it again, and waits until it accepts a Put. */
+    void restart(int member) throws IOException {
+        processes.get(member).terminate();
+        processes.get(member).relaunch();
+        awaitPort(member);
+        if (callOnce(clientPorts.get(member), KVGrpc.getPutMethod(), Workloads.HOT_PUT)
+                .isEmpty()) throw new IOException(name + " does not serve after a restart");
+    }
+
     /** The time from the last start of the processes until a Put succeeded; with TLS, until a port was open. */
     double startMillis() {
         return startMillis;
