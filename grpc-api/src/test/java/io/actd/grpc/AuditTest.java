@@ -108,6 +108,10 @@ class AuditTest {
             assertEquals("InvalidArgument", rejected.get("code").asText());
             assertEquals(
                     "etcdserver: key is not provided", rejected.get("error").asText());
+            var empty = RangeResponse.getDefaultInstance();
+            TestServer.errorOf(() -> server.callWith(
+                    "actd-request-id", "1-a", "etcdserverpb.KV/Range", RangeRequest.getDefaultInstance(), empty));
+            assertEquals("1-a", lines.next().get("request_id").asText());
         }
     }
 

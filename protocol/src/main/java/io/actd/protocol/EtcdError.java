@@ -94,7 +94,7 @@ public enum EtcdError {
     PROPOSAL_DROPPED(62, 2, "raft proposal dropped"),
     /** Only in actd: etcd members keep serving corrupt data. Clients try another member. */
     STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt, it is being replaced"),
-    /** Only in actd, and the only error after which the request has certainly taken effect. Clients do not retry its code. */
+    /** Only in actd, where the request has certainly taken effect. Clients do not retry its code. */
     RESPONSE_DROPPED(90, 8, "etcdserver: the write was applied, but its response could not be sent"),
     DEADLINE_EXCEEDED(63, 4, "context deadline exceeded"),
     CANCELED(64, 1, "etcdserver: request canceled"),
@@ -105,6 +105,16 @@ public enum EtcdError {
     INVALID_SEQUENTIAL(136, 3, "actd: actd-sequential must be true or false"),
     TTL_WITH_LEASE(137, 3, "actd: a put with a TTL cannot have a lease or ignore_lease"),
     SEQUENTIAL_KEY_EXISTS(138, 9, "actd: the sequential key for the next revision already exists"),
+
+    // request IDs, only in actd
+    REQUEST_ID_INVALID(
+            120, 3, "actd: request ID must be a UUIDv7, or Unix milliseconds, a hyphen and 1 to 128 ASCII characters"),
+    REQUEST_ID_REUSED(121, 3, "actd: request ID was already used for a different request"),
+    /** This attempt had no effect, but an earlier one may have been applied. */
+    REQUEST_ID_TOO_OLD(122, 9, "actd: request ID is too old to tell whether the request was already applied"),
+    REQUEST_ID_IN_FUTURE(123, 9, "actd: request ID has a time in the future"),
+    /** An earlier attempt has taken effect. */
+    RESULT_UNAVAILABLE(124, 6, "actd: the request was already applied, but its response is unavailable"),
 
     // downgrade
     DOWNGRADE_FORMAT(71, 3, "etcdserver: wrong downgrade target version format"),

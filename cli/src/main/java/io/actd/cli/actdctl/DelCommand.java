@@ -4,6 +4,7 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.KVGrpc;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "del", description = "Deletes a key or a range of keys: del KEY [END].")
@@ -21,6 +22,9 @@ final class DelCommand extends ClientCommand {
 
     @Option(names = "--range", description = "deletes a range without the 2-second delay")
     boolean range;
+
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
 
     DeleteRangeRequest request() {
         requireArgs(1, 2, "del command needs one argument as key and an optional argument as range_end");
@@ -42,6 +46,7 @@ final class DelCommand extends ClientCommand {
         requireFormat("simple", "json", "protobuf", "fields");
         var request = request();
         if (args.size() > 1 && !range) warnAndWait();
+        requestId.applyTo(this);
         return print(call(KVGrpc.getDeleteRangeMethod(), request));
     }
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -51,6 +52,9 @@ final class PutCommand extends ClientCommand {
 
     @Option(names = "--sequential", description = "appends the revision to the key, and prints the key (only actd)")
     boolean sequential;
+
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
 
     /** Returns the put for a line of a transaction, which cannot have options of its own. */
     PutRequest txnRequest() {
@@ -96,6 +100,7 @@ final class PutCommand extends ClientCommand {
         if (ttl != null) headers.addAll(List.of(PutMetadata.TTL, Long.toString(seconds(ttl))));
         if (sequential) headers.addAll(List.of(PutMetadata.SEQUENTIAL, "true"));
         if (!headers.isEmpty()) requireActd();
+        requestId.applyTo(this);
         var response = client().call(
                         KVGrpc.getPutMethod(),
                         request,

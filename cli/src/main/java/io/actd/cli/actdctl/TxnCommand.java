@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -46,6 +47,9 @@ final class TxnCommand extends ClientCommand {
             description = "prompts for each section")
     boolean interactive;
 
+    @Mixin
+    RequestIdOption requestId = new RequestIdOption();
+
     @Override
     int run() {
         requireArgs(0, 0, "txn command does not accept argument");
@@ -56,6 +60,7 @@ final class TxnCommand extends ClientCommand {
         for (var line : readSection("compares:", input)) request.addCompare(compare(line));
         for (var line : readSection("success requests (get, put, del):", input)) request.addSuccess(operation(line));
         for (var line : readSection("failure requests (get, put, del):", input)) request.addFailure(operation(line));
+        requestId.applyTo(this);
         var response = call(KVGrpc.getTxnMethod(), request.build());
         return printFormatted(
                 response,
@@ -152,7 +157,8 @@ final class TxnCommand extends ClientCommand {
     }
 
     private static <V extends ClientCommand> V parse(V command, String... args) {
-        new CommandLine(command).parseArgs(args);
+        if (new CommandLine(command).parseArgs(args).hasMatchedOption("--request-id"))
+            throw new CommandException(BAD_INPUT, "--request-id belongs to the whole txn, not to one of its requests");
         return command;
     }
 

@@ -51,6 +51,7 @@ public final class RpcClient implements AutoCloseable {
     }
 
     private final Settings settings;
+    private final Metadata commonHeaders = new Metadata();
     private @Nullable ManagedChannel channel;
     private @Nullable String token;
 
@@ -63,6 +64,11 @@ public final class RpcClient implements AutoCloseable {
     /** Returns the settings, e.g. to open a second connection. */
     public Settings settings() {
         return settings;
+    }
+
+    /** Adds a header to all later calls. */
+    public void addHeader(String name, String value) {
+        commonHeaders.put(key(name), value);
     }
 
     /** Calls a unary method, and waits for its response. */
@@ -118,6 +124,7 @@ public final class RpcClient implements AutoCloseable {
     private <Q, R> RpcStream<Q, R> open(MethodDescriptor<Q, R> method, Duration timeout, String... more) {
         var ready = channel();
         var headers = new Metadata();
+        headers.merge(commonHeaders);
         if (token != null) headers.put(key("token"), token);
         for (int i = 0; i < more.length; i += 2) headers.put(key(more[i]), more[i + 1]);
         return new RpcStream<>(ready, method, timeout, headers);

@@ -57,6 +57,24 @@ class ActdctlTest {
         assertEquals("ann\n", tool.run("user", "list").out());
     }
 
+    @Test
+    void repeatedWithRequestId_appliesOnce() {
+        var flag = "--request-id=" + System.currentTimeMillis();
+        for (int i = 0; i < 2; i++) {
+            assertEquals("OK\n", tool.run("put", "once", "1", flag + "-put").out());
+            var txn = tool.runWith("version(\"once\") = \"1\"\n\nput once 2\n\n\n", "txn", flag + "-txn");
+            assertEquals("SUCCESS\n\nOK\n", txn.out());
+            assertEquals(
+                    "1\nonce\n2\n",
+                    tool.run("del", "once", "--prev-kv", flag + "-del").out());
+            assertEquals("", tool.run("get", "once").out());
+        }
+        assertTrue(tool.run("put", "once", "3", flag + "-put").err().contains("used for a different request"));
+        assertEquals(128, tool.run("put", "once", "3", "--request-id=abc").exitCode());
+        assertEquals(
+                3, tool.runWith("\nput once 3 " + flag + "-op\n\n\n", "txn").exitCode());
+    }
+
     /** The values are longer than the flow-control windows of both sides. */
     @Test
     void largeValues_roundTrip() {

@@ -2,9 +2,12 @@ package io.actd.client;
 
 import io.actd.client.Call.Idempotency;
 import io.actd.client.Settings.Login;
+import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.StatusRequest;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -27,6 +30,7 @@ final class ActiveCalls {
     private final Endpoints endpoints;
     private final ScheduledExecutorService timer;
     private final AuthToken authToken;
+    private final RequestIds requestIds = new RequestIds(this::askForRequestIds);
     private final Set<Call<?, ?, ?>> running = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean sweeping = new AtomicBoolean();
     private volatile boolean closed;
@@ -48,6 +52,18 @@ final class ActiveCalls {
 
     AuthToken authToken() {
         return authToken;
+    }
+
+    RequestIds requestIds() {
+        return requestIds;
+    }
+
+    private Call<?, ?, Boolean> askForRequestIds() {
+        return call(
+                MaintenanceGrpc.getStatusMethod(),
+                StatusRequest.getDefaultInstance(),
+                status -> status.getStorageVersion().endsWith(RequestId.SUPPORTED_SUFFIX),
+                Idempotency.REQUEST_ID_PROBE);
     }
 
     <Q, A, R> Call<Q, A, R> call(MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Idempotency effect) {
@@ -74,7 +90,7 @@ final class ActiveCalls {
             return call;
         }
         scheduleSweep();
-        call.tryNextEndpoint();
+        call.start();
         return call;
     }
 

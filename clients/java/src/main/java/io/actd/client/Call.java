@@ -1,7 +1,10 @@
 package io.actd.client;
 
 import io.actd.client.ErrorClassifier.Action;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.LeaseGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -25,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * One request with all its attempts. It completes within its timeout, whatever the servers and the network do.
  *
  * <p>If an attempt was never sent, or a member rejected it before proposing it, the request is retried at the next
- * endpoint. Once it has been sent, the store may have executed it, so it is retried only if it is idempotent. Only
- * idempotent requests are hedged, that is, also sent to a second endpoint while the first has not responded.
+ * endpoint. Once it has been sent, the store may have executed it, so it is retried only if it is idempotent or
+ * has a request ID. Only those requests are hedged, that is, also sent to a second endpoint while the first has not responded.
  *
  * <p>The future completes on a network thread: callers must switch threads before they run application code.
  */
@@ -35,18 +38,23 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     enum Idempotency {
         /** The request changes nothing. */
         READ_ONLY,
+        /** Changes nothing, and asks whether the cluster supports request IDs. Interceptors do not see it. */
+        REQUEST_ID_PROBE,
         /** A second execution is harmless. */
         IDEMPOTENT,
-        /** The request is retried only if it was certainly not executed. */
+        /** Without a request ID, the request is retried only if it was certainly not executed. */
         AT_MOST_ONCE
     }
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> REQUEST_ID =
+            Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER);
     private static final long INITIAL_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
     private static final int MAX_BACKOFF_SHIFT = 4;
     private static final int MAX_LOGINS = 3;
+    private static final int MAX_NEW_IDS = 3;
 
     private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
@@ -71,6 +79,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private long resumeAt;
     private int rounds;
     private int logins;
+    private boolean awaitingProbe;
+    private @Nullable String requestId;
+    private int newIds;
 
     Call(
             ActiveCalls calls,
@@ -86,8 +97,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         this.requestHeaders = requestHeaders;
         this.result = result;
         this.idempotency = idempotency;
-        this.interception =
-                new Interception(method.getFullMethodName(), calls.settings().interceptors(), this);
+        this.interception = new Interception(
+                method.getFullMethodName(),
+                idempotency == Idempotency.REQUEST_ID_PROBE
+                        ? List.of()
+                        : calls.settings().interceptors(),
+                this);
         this.deadline = System.nanoTime() + timeout.toNanos();
         this.nextTickNanos = deadline;
         this.hedgeDelayNanos = Math.min(calls.settings().hedgeDelay().toNanos(), timeout.toNanos() / 3);
@@ -108,7 +123,38 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         if (nanos - nextTickNanos < 0) nextTickNanos = nanos;
     }
 
-    void tryNextEndpoint() {
+    void start() {
+        // Executing a grant twice is harmless, but leaves an unused lease.
+        boolean wantsId = idempotency == Idempotency.AT_MOST_ONCE || method == LeaseGrpc.getLeaseGrantMethod();
+        if (wantsId && RequestIds.appliesTo(method)) startWithId();
+        else tryNextEndpoint();
+    }
+
+    private void startWithId() {
+        var ids = calls.requestIds();
+        synchronized (this) {
+            if (finished || isDone()) return;
+            awaitingProbe = true;
+        }
+        ids.whenKnown(() -> {
+            if (!ids.isKnown()) {
+                startWithId();
+                return;
+            }
+            var id = ids.next();
+            synchronized (this) {
+                awaitingProbe = false;
+                requestId = id;
+            }
+            tryNextEndpoint();
+        });
+    }
+
+    private synchronized boolean isRepeatable() {
+        return idempotency != Idempotency.AT_MOST_ONCE || requestId != null;
+    }
+
+    private void tryNextEndpoint() {
         Endpoint endpoint;
         synchronized (this) {
             if (finished || isDone()) return;
@@ -133,16 +179,30 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         } else {
             token.whenComplete((text, failure) -> {
                 if (failure == null) startAttempt(endpoint, text);
-                else fail(failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure);
+                else
+                    onLoginFailed(
+                            failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure);
             });
         }
+    }
+
+    private void onLoginFailed(Throwable failure) {
+        boolean unknown;
+        synchronized (this) {
+            unknown = requestId != null && (mayBeExecuted || !running.isEmpty());
+        }
+        // The error would claim that nothing was written. The call ends at its deadline, unless an attempt succeeds.
+        if (!unknown) fail(failure);
     }
 
     private void startAttempt(Endpoint endpoint, String token) {
         var attempt = new Attempt(endpoint, token);
         synchronized (this) {
             if (finished || isDone()) return;
+            // A hedge may have been on its way here while the request lost its ID.
+            if (!isRepeatable() && (mayBeExecuted || !running.isEmpty())) return;
             running.add(attempt);
+            attempt.sentId = idempotency == Idempotency.REQUEST_ID_PROBE ? "probe" : requestId;
             scheduleTickBy(attempt.hedgeAtNanos);
         }
         endpoint.reconnectIfFailed();
@@ -223,22 +283,46 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         calls.endpoints().failOver(attempt.endpoint);
         if (calls.endpoints().isSingle()) return;
         if (!attempt.sent) attempt.cancel();
-        else if (idempotency != Idempotency.AT_MOST_ONCE) tryNextEndpoint();
+        else if (isRepeatable()) tryNextEndpoint();
     }
 
     /** Fails the call after its deadline, once all attempts have closed and it is known whether each was sent. */
     private void failWithTimeout() {
-        String reasons;
         boolean unknown;
+        boolean neverStarted;
         synchronized (this) {
-            unknown = mayBeExecuted && idempotency != Idempotency.READ_ONLY;
-            reasons = failures.isEmpty() ? "no response" : String.join("; ", failures.values());
+            unknown = mayBeExecuted
+                    && idempotency != Idempotency.READ_ONLY
+                    && idempotency != Idempotency.REQUEST_ID_PROBE;
+            neverStarted = awaitingProbe;
         }
+        String reasons = neverStarted ? calls.requestIds().failureReasons() : failureReasons();
         fail(
                 unknown
                         ? new OutcomeUnknownException(
                                 "timed out, the request may have been executed: " + reasons, "UNKNOWN")
                         : new StoreUnavailableException("no endpoint responded in time: " + reasons, "UNAVAILABLE"));
+    }
+
+    /** Says what has gone wrong at each endpoint so far. */
+    synchronized String failureReasons() {
+        if (!failures.isEmpty()) return String.join("; ", failures.values());
+        if (running.isEmpty()) return "no response";
+        return running.getFirst().endpoint.url + (running.getFirst().sent ? ": no response" : ": no connection");
+    }
+
+    /** Decides what follows when the store has rejected an attempt that had a request ID. */
+    private synchronized Action onRejectedWithId(Status status) {
+        String error = ErrorClassifier.text(status);
+        boolean wrongTime = calls.requestIds().adjustClock(error);
+        if (mayBeExecuted || !running.isEmpty()) {
+            // Another attempt may have been applied, and only the result that the store has kept for the ID can tell.
+            return wrongTime || ErrorClassifier.precedesExecution(status) ? Action.FAIL_OVER : Action.REJECTED;
+        }
+        if (!wrongTime && !error.equals(EtcdError.NOT_CAPABLE.text())) return Action.REJECTED;
+        // Nothing was applied, so the request can start again with another ID, or without one.
+        requestId = wrongTime && ++newIds <= MAX_NEW_IDS ? calls.requestIds().next() : null;
+        return Action.FAIL_OVER;
     }
 
     private void onAttemptClosed(Attempt attempt, Status status) {
@@ -254,6 +338,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             else failures.put(attempt.endpoint.url, attempt.reason(status));
             if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
                 action = Action.REJECTED;
+            if (action == Action.REJECTED && attempt.sentId != null && idempotency != Idempotency.REQUEST_ID_PROBE)
+                action = onRejectedWithId(status);
             if (action == Action.LOGIN) tried.remove(attempt.endpoint);
             timedOut = finished;
         }
@@ -275,7 +361,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             }
             case OUTCOME_UNKNOWN -> {
                 calls.endpoints().failOver(attempt.endpoint);
-                if (idempotency == Idempotency.AT_MOST_ONCE)
+                if (!isRepeatable())
                     fail(new OutcomeUnknownException(
                             "the request may have been executed: " + attempt.reason(status),
                             status.getCode().name()));
@@ -295,6 +381,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         private @Nullable A response;
         /** Whether any part of the request may have reached the network. */
         volatile boolean sent;
+        /** The request ID in the headers, if any. */
+        volatile @Nullable String sentId;
 
         Attempt(Endpoint endpoint, String token) {
             this.endpoint = endpoint;
@@ -320,6 +408,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 var headers = headers(token, ProtoConverter.needsLeader(request));
                 headers.merge(requestHeaders);
                 interception.addHeadersTo(headers);
+                var id = sentId;
+                if (id != null) headers.put(REQUEST_ID, id);
                 call.start(this, headers);
                 started = true;
                 call.request(2);

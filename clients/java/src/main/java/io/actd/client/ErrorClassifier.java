@@ -1,5 +1,6 @@
 package io.actd.client;
 
+import io.actd.protocol.EtcdError;
 import io.grpc.Status;
 import java.util.Set;
 
@@ -33,6 +34,9 @@ final class ErrorClassifier {
             "etcdserver: revision of auth store is old",
             "etcdserver: user name is empty");
 
+    private static final Set<String> NOT_EXECUTED_ERRORS =
+            Set.of(EtcdError.NO_SPACE.text(), EtcdError.CORRUPT.text(), EtcdError.NOT_CAPABLE.text());
+
     private static final String RESPONSE_DROPPED =
             "etcdserver: the write was applied, but its response could not be sent";
 
@@ -42,13 +46,18 @@ final class ErrorClassifier {
         String text = stripGoPrefix(text(status));
         if (NOT_PROPOSED_ERRORS.contains(text)) return Action.FAIL_OVER;
         if (TOKEN_ERRORS.contains(text)) return Action.LOGIN;
-        if (text.equals(RESPONSE_DROPPED))
+        if (text.equals(RESPONSE_DROPPED) || text.startsWith(EtcdError.RESULT_UNAVAILABLE.text()))
             return Action.OUTCOME_UNKNOWN; // a plain StoreException would imply that nothing was written
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Action.OUTCOME_UNKNOWN;
             case UNKNOWN -> status.getDescription() == null ? Action.OUTCOME_UNKNOWN : Action.REJECTED;
             default -> Action.REJECTED;
         };
+    }
+
+    /** Whether a rejection comes before the store looks at the request ID, and so says nothing about other attempts. */
+    static boolean precedesExecution(Status status) {
+        return toException(status) instanceof AccessDeniedException || NOT_EXECUTED_ERRORS.contains(text(status));
     }
 
     /** Extracts the bare error text: etcd formats a watch's cancel reason as a Go gRPC error. */

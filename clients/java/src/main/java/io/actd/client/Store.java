@@ -23,8 +23,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
  * }</pre>
  *
  * <p>Every call returns within its timeout (5 s by default). Until then, a failed read is retried at the next endpoint.
- * A write is retried only if the store has certainly not applied it; otherwise it fails with
- * {@link OutcomeUnknownException}. A request that the store rejects fails with a {@link StoreException} that carries
+ * So is a write, which carries a request ID, so that actd applies it only once. etcd has no request IDs: there, a write
+ * whose response is lost fails with {@link OutcomeUnknownException}. A request that the store rejects fails with a {@link StoreException} that carries
  * etcd's error text.
  */
 public final class Store implements AutoCloseable {

@@ -59,7 +59,7 @@ public final class Transaction<R> {
     /**
      * Declares that executing the transaction twice is harmless. If a response is lost, the client then retries instead
      * of failing with {@link OutcomeUnknownException}. On the retry, the conditions may fail because the first attempt
-     * was applied.
+     * was applied. Only useful with etcd: actd retries every transaction, and applies it once unless it is idempotent.
      */
     public Transaction<R> idempotent() {
         return new Transaction<>(txn, true, timeout, commit);

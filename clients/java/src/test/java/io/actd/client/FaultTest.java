@@ -1,16 +1,20 @@
 package io.actd.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Session.State;
+import io.actd.protocol.RequestId;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -71,7 +75,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
-    void unresponsiveEndpoint_readIsHedgedAndWriteOutcomeIsUnknown() throws Exception {
+    void unresponsiveEndpoint_hedgesReadsAndOnlyWritesWithId() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var spare = new TcpProxy(server.url())) {
             var settings = Settings.of(proxy.url(), spare.url())
@@ -84,10 +88,52 @@ class FaultTest extends ServerTest {
                 var pending = client.async().put("c", "2").toCompletableFuture();
                 assertEquals(1, client.get("c").orElseThrow().asLong());
                 client.put("d", "3"); // goes to the other endpoint at once
-                var failure = assertThrows(Exception.class, () -> pending.get(20, TimeUnit.SECONDS));
-                assertEquals(OutcomeUnknownException.class, failure.getCause().getClass());
+                if (target == ServerUnderTest.ACTD) {
+                    assertEquals(
+                            pending.get(20, TimeUnit.SECONDS),
+                            client.get("c").orElseThrow().modRevision());
+                } else {
+                    var failure = assertThrows(Exception.class, () -> pending.get(20, TimeUnit.SECONDS));
+                    assertEquals(
+                            OutcomeUnknownException.class, failure.getCause().getClass());
+                }
                 used.resume();
             }
+        }
+    }
+
+    @Test
+    void connectionBreaksUnderWrites_noneIsAppliedTwice() throws Exception {
+        try (var proxy = new TcpProxy(server.url());
+                var client = Store.connect(
+                        Settings.of(proxy.url()).withNamespace("ns/").withTimeout(Duration.ofSeconds(30)))) {
+            client.put("connected", "");
+            int unknown = 0;
+            for (int round = 0; round < 3; round++) {
+                var puts = new ArrayList<CompletableFuture<Long>>();
+                for (int i = 0; i < 100; i++)
+                    puts.add(client.async().put("once/" + round + "/" + i, "").toCompletableFuture());
+                puts.getFirst().join();
+                proxy.disconnect();
+                for (var put : puts) if (put.handle((ok, failure) -> failure).join() != null) unknown++;
+            }
+            if (target == ServerUnderTest.ACTD) assertEquals(0, unknown);
+            for (var written : store.get(Op.get(Keys.prefix("ns/once/"))).keyValues())
+                assertEquals(1, written.version());
+        }
+    }
+
+    @Test
+    void clientClockIsWrong_writesKeepTheirIds() {
+        for (long skew : new long[] {-86_400_000, 86_400_000}) {
+            var ids = store.calls().requestIds();
+            ids.setClusterTime(System.currentTimeMillis() + skew);
+            store.put("skew" + skew, "");
+            assertEquals(1, store.get("skew" + skew).orElseThrow().version());
+            if (target == ServerUnderTest.ETCD) assertNull(ids.next());
+            else
+                assertEquals(
+                        System.currentTimeMillis(), RequestId.parse(ids.next()).unixMillis(), 3_600_000.0);
         }
     }
 

@@ -97,6 +97,7 @@ public final class AuditLog implements Auditor {
                 if (user != null) line.writeField("user", user);
                 json.writeStringField("address", address());
                 json.writeStringField("rpc", methodInfo.name);
+                if (caller.requestId() != null) line.writeField("request_id", caller.requestId());
                 json.writeFieldName("request");
                 var scan = keys.begin();
                 methodInfo.auditedFields.write(request, line, scan);

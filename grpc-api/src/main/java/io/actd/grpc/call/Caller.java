@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param requireLeader {@code hasleader: true} (spec MD-2)
  * @param apiVersion {@code client-api-version}, one char for each byte; null if absent (spec MD-3)
  * @param traceParent the client's parent span in W3C Trace Context format; null if absent
+ * @param requestId {@code actd-request-id}, not yet validated; null if absent
  * @param deadlineNanos the deadline as a {@link System#nanoTime} value; 0 if there is none
  * @param connectionMemory the connection's share of the member's memory; null if the server does not provide one
  * @param putMetadata asks for a TTL or a sequential key
@@ -31,6 +32,7 @@ public record Caller(
         boolean requireLeader,
         @Nullable String apiVersion,
         @Nullable String traceParent,
+        @Nullable String requestId,
         long deadlineNanos,
         @Nullable MemoryBudgets connectionMemory,
         PutMetadata putMetadata) {

@@ -1,6 +1,7 @@
 package io.actd.grpc.call;
 
 import io.actd.protocol.PutMetadata;
+import io.actd.protocol.RequestId;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -20,6 +21,7 @@ public final class Metadata {
     private @Nullable String leader;
     private @Nullable String version;
     private @Nullable String traceParent;
+    private @Nullable String requestId;
     private @Nullable String token;
     private @Nullable String authorization;
     private PutMetadata put = PutMetadata.NONE;
@@ -36,6 +38,7 @@ public final class Metadata {
             case "hasleader" -> leader = leader != null ? leader : value;
             case "client-api-version" -> version = version != null ? version : value;
             case "traceparent" -> traceParent = traceParent != null ? traceParent : value;
+            case RequestId.HEADER -> requestId = requestId != null ? requestId : value;
             case "token" -> token = token != null ? token : value;
             case "authorization" -> authorization = authorization != null ? authorization : value;
             case "grpcgateway-accept" -> gateway = true; // spec A-33
@@ -75,6 +78,7 @@ public final class Metadata {
                 "true".equals(leader),
                 version,
                 traceParent,
+                requestId,
                 deadlineNanos,
                 request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null),
                 put);

@@ -10,6 +10,7 @@ import io.actd.grpc.call.UnaryCall;
 import io.actd.grpc.limit.CallBudget;
 import io.actd.grpc.stream.KeepAliveStreams;
 import io.actd.persistence.state.AuthChecks;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Lease;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
@@ -47,7 +48,8 @@ public final class LeaseService implements Lease {
     public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
         var call = UnaryCall.current();
         var command = proposer.leaseGrant(request);
-        if (!proposer.rejectIfNoSpace(command, call)) proposer.propose(command, call);
+        var asSent = InternalRaftRequest.newBuilder().setLeaseGrant(request).build();
+        if (!proposer.rejectIfNoSpace(command, call)) proposer.propose(command, asSent, call, call);
         return call.response();
     }
 

@@ -17,7 +17,9 @@ import io.actd.grpc.stream.SnapshotStreams;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.state.AuthChecks;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestId;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
@@ -88,6 +90,13 @@ public final class MaintenanceService implements Maintenance {
     @Override
     @Requires(value = USER, voter = false)
     public CompletionStage<StatusResponse> status(StatusRequest request) {
+        var call = UnaryCall.current();
+        if (call.caller().requestId() == null) return CompletableFuture.completedFuture(status(""));
+        proposer.whenAllowed(Feature.EXTENSIONS, call, () -> call.ok(status(RequestId.SUPPORTED_SUFFIX)));
+        return call.response();
+    }
+
+    private StatusResponse status(String storageVersionSuffix) {
         var state = member.state();
         var raft = member.status();
         var storageVersion = state.members().storageVersion();
@@ -102,12 +111,12 @@ public final class MaintenanceService implements Maintenance {
                 .setRaftTerm(raft.term())
                 .setRaftAppliedIndex(state.appliedIndex())
                 .setIsLearner(member.isLearner())
-                .setStorageVersion(storageVersion == null ? "" : storageVersion)
+                .setStorageVersion(storageVersion == null ? "" : storageVersion + storageVersionSuffix)
                 .setDowngradeInfo(state.members().downgradeInfo());
         if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
         if (state.isCorrupt()) response.addErrors(EtcdError.STORE_CORRUPT.text());
         for (var alarm : state.alarms().active(AlarmType.NONE)) response.addErrors(text(alarm));
-        return CompletableFuture.completedFuture(response.build());
+        return response.build();
     }
 
     private static String text(AlarmMember alarm) {

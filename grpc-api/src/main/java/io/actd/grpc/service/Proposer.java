@@ -16,6 +16,7 @@ import io.actd.persistence.state.PutRewriter;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -37,6 +38,7 @@ public final class Proposer {
     private final AccessControl access;
     private final int maxRequestBytes;
     private final StateLimits limits;
+    private final RequestIds requestIds;
     private final AtomicBoolean raisingAlarm = new AtomicBoolean();
 
     /**
@@ -48,6 +50,7 @@ public final class Proposer {
         this.access = access;
         this.maxRequestBytes = maxRequestBytes;
         this.limits = new StateLimits(member);
+        this.requestIds = new RequestIds(member);
     }
 
     /** Returns a command that has only its time and a header with a new request id (spec FM-41). */
@@ -177,8 +180,25 @@ public final class Proposer {
 
     /** Proposes the command on behalf of the call, and passes its outcome to {@code callback}. */
     void propose(InternalRaftRequest request, UnaryCall call, ResponseCallback callback) {
+        propose(request, request, call, callback);
+    }
+
+    /** @param asSent the command without the values that this member chose, which differ in a retry */
+    void propose(InternalRaftRequest request, InternalRaftRequest asSent, UnaryCall call, ResponseCallback callback) {
         call.onProposed(request.getHeader().getID());
-        propose(request, call.caller(), callback);
+        var caller = call.caller();
+        var text = caller.requestId();
+        if (text == null || !RequestIds.applyTo(request)) {
+            propose(request, caller, callback);
+            return;
+        }
+        var id = RequestId.parse(text);
+        if (id == null) call.reject(EtcdError.REQUEST_ID_INVALID);
+        else
+            whenAllowed(
+                    Feature.EXTENSIONS,
+                    call,
+                    () -> propose(RequestIds.attach(id, request, asSent, caller), caller, callback));
     }
 
     /** Checks space and heap for a command whose cost does not follow from its request, and proposes it. */
@@ -202,6 +222,18 @@ public final class Proposer {
     }
 
     private void propose(InternalRaftRequest request, ResponseCallback callback) {
+        if (request.getClientRequestId().isEmpty()) {
+            checkAndPropose(request, callback);
+            return;
+        }
+        var admitting = requestIds.admittingRetry(request, callback, () -> {
+            var header = request.getHeader().toBuilder().setID(proposals.nextRequestId());
+            proposals.propose(Command.of(request.toBuilder().setHeader(header).build()), callback);
+        });
+        if (!rejectIfNoSpace(request, admitting)) checkAndPropose(request, admitting);
+    }
+
+    private void checkAndPropose(InternalRaftRequest request, ResponseCallback callback) {
         var command = Command.of(request);
         if (isTooLarge(command, request)) callback.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
         else if (member.state().isBlockedByNoSpaceAlarm(request))
@@ -220,6 +252,11 @@ public final class Proposer {
             return;
         }
         proposals.propose(command, callback.precededBy(() -> limits.release(cost)));
+    }
+
+    /** Leaves the check of a call with a request ID to {@link #propose}, because it may be a retry. */
+    boolean rejectIfNoSpace(InternalRaftRequest request, UnaryCall call) {
+        return call.caller().requestId() == null && rejectIfNoSpace(request, (ResponseCallback) call);
     }
 
     /**

@@ -49,6 +49,7 @@ final class MemberGauges {
                         gates.with(gate.name(), gate.stage().name()).set(on ? 1 : 0));
         registerRaftGauges();
         registerStoreGauges();
+        registerRequestIdGauges();
     }
 
     private void registerRaftGauges() {
@@ -66,6 +67,18 @@ final class MemberGauges {
         registerGauge("etcd_server_proposals_applied_total", "Applied index.", m ->
                 (double) m.state().appliedIndex());
         registerGauge("etcd_server_proposals_pending", "Proposals waiting for commit.", MemberApi::pendingProposals);
+    }
+
+    private void registerRequestIdGauges() {
+        registerGauge("actd_request_id_table_bytes", "Size of the results that are kept for retries.", m ->
+                (double) m.state().requests().sizeBytes());
+        registry.counter(
+                "actd_request_id_replays_total", "Retries that got the result of an earlier attempt.", fromMember(m ->
+                        (double) m.state().requests().replays()));
+        registry.counter(
+                "actd_request_id_rejections_total",
+                "Request IDs that were too old, in the future or reused.",
+                fromMember(m -> (double) m.state().requests().rejections()));
     }
 
     private void registerStoreGauges() {

@@ -25,6 +25,7 @@ final class AppliedState {
     final ConsistentIndex consistentIndex;
     final AuthTable auth;
     final RevisionTimes times;
+    final RequestDeduplicator requests;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
     /** Tokens belong to one store: after a snapshot is installed, clients must authenticate again. */
@@ -43,6 +44,7 @@ final class AppliedState {
         this.consistentIndex = ConsistentIndex.load(backend);
         this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
         this.auth = AuthTable.load(backend);
+        this.requests = new RequestDeduplicator(RequestTable.load(backend), store, auth, headers);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
         this.tokens = new SimpleTokens(
                 environment.clock(), environment.memory().of(Budget.TOKENS).limitBytes());
@@ -50,6 +52,7 @@ final class AppliedState {
                 new CommandExecutor.Tables(store, leases, alarms, cluster, auth, quotas),
                 clusterExecutor,
                 new AuthExecutor(auth, tokens, consistentIndex, store, headers),
+                requests,
                 headers,
                 options.minLeaseTtlSeconds());
     }

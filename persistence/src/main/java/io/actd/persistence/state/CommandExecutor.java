@@ -1,6 +1,7 @@
 package io.actd.persistence.state;
 
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
@@ -30,11 +31,13 @@ final class CommandExecutor {
     private final AuthTable authTable;
     private final AuthExecutor auth;
     private final ResponseHeaders headers;
+    private final RequestDeduplicator requests;
 
     CommandExecutor(
             Tables tables,
             ClusterExecutor cluster,
             AuthExecutor auth,
+            RequestDeduplicator requests,
             ResponseHeaders headers,
             long minLeaseTtlSeconds) {
         this.store = tables.store();
@@ -44,6 +47,7 @@ final class CommandExecutor {
         this.authTable = tables.auth();
         this.cluster = cluster;
         this.auth = auth;
+        this.requests = requests;
         this.headers = headers;
         this.kv = new KvExecutor(store, tables.leases(), quotas, headers);
         this.txns = new TxnExecutor(store, tables.leases(), quotas, kv, headers);
@@ -64,10 +68,16 @@ final class CommandExecutor {
     CommandResult execute(InternalRaftRequest proposed) {
         if (!proposed.getUnknownFields().asMap().isEmpty()) throw unknown(proposed);
         var command = PutRewriter.rewrite(proposed, store.revision() + 1);
-        var forbidden = alarms.check(command);
+        var alarm = alarms.check(command);
+        boolean hasId = !command.getClientRequestId().isEmpty();
+        var forbidden = hasId && alarm == EtcdError.NO_SPACE ? null : alarm; // a retry needs no space
         if (forbidden == null && authTable.current().enabled())
             forbidden = checks(command.getHeader()).check(command);
         if (forbidden != null) return CommandResult.failure(forbidden);
+        return hasId ? requests.execute(command, alarm, this::executeAdmitted) : executeAdmitted(command);
+    }
+
+    private CommandResult executeAdmitted(InternalRaftRequest command) {
         return putOptions.execute(command, this::dispatch);
     }
 

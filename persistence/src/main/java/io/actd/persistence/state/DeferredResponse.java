@@ -105,6 +105,10 @@ public final class DeferredResponse {
         return new ResponseReader(store, oldest, skeleton, reads, memory);
     }
 
+    List<@Nullable Read> reads() {
+        return reads;
+    }
+
     /** Returns whether the response is small enough for {@link #readAll}. */
     public boolean isSmall() {
         return isSmall(store, reads);

@@ -282,6 +282,11 @@ public final class StateMachine implements AutoCloseable {
         return current.get().quotas.list();
     }
 
+    /** Returns the results that the current store keeps for retries. Do not keep the result. */
+    public RequestView requests() {
+        return current.get().requests;
+    }
+
     /** Returns the current users, roles and permissions. */
     public AuthState auth() {
         return current.get().auth.current();

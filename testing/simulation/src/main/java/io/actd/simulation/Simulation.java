@@ -368,7 +368,16 @@ public final class Simulation {
             var settings = plan.clients();
             var pacing = new KvClient.Pacing(settings.thinkNanos(), 20, settings.pauseNanos());
             for (int i = 0; i < settings.kvClients(); i++)
-                clients.add(new KvClient(i, hosts, recorder, liveness, queue, random.split(), settings.mix(), pacing));
+                clients.add(new KvClient(
+                        i,
+                        hosts,
+                        recorder,
+                        liveness,
+                        queue,
+                        random.split(),
+                        settings.mix(),
+                        pacing,
+                        Simulation.this::reportViolation));
             var leaseContext = LeaseClient.Context.of(
                     hosts,
                     recorder,
@@ -411,7 +420,15 @@ public final class Simulation {
             int number = FIRST_PINNED_CLIENT_ID + hosts.indexOf(host);
             var mix = plan.clients().mix();
             var client = new KvClient(
-                    number, List.of(host), recorder, liveness, queue, random.split(), mix, PINNED_CLIENT_PACING);
+                    number,
+                    List.of(host),
+                    recorder,
+                    liveness,
+                    queue,
+                    random.split(),
+                    mix,
+                    PINNED_CLIENT_PACING,
+                    Simulation.this::reportViolation);
             clients.add(client);
             client.start();
         }

@@ -1,14 +1,18 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
+import io.actd.protocol.RequestId;
 import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.HostClock;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.Operation;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
- * Sends one request at a time to a member, and switches to a random member after a failure. It never retries a request.
+ * Sends one request at a time to a member, and switches to a random member after a failure. Clients with an
+ * odd id give half of their writes a request ID and retry those, sometimes even after a response.
  */
 public final class KvClient {
     /**
@@ -22,6 +26,8 @@ public final class KvClient {
 
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
+    private static final int MAX_ATTEMPTS = 4;
+
     private final int clientId;
     private final List<Host> hosts;
     private final Recorder recorder;
@@ -31,7 +37,9 @@ public final class KvClient {
     private final SimulatedRpc rpc;
     private final Workload workload;
     private final Pacing pacing;
+    private final Consumer<String> onViolation;
     private int server;
+    private long requestIds;
     private int remainingInBurst;
     private boolean inFlight;
     private boolean stopped;
@@ -45,7 +53,9 @@ public final class KvClient {
             RunQueue queue,
             SplittableRandom random,
             Workload.Mix mix,
-            Pacing pacing) {
+            Pacing pacing,
+            Consumer<String> onViolation) {
+        this.onViolation = onViolation;
         this.clientId = clientId;
         this.hosts = hosts;
         this.recorder = recorder;
@@ -82,6 +92,14 @@ public final class KvClient {
         var host = hosts.get(server);
         Message request = workload.next();
         long startNanos = queue.now();
+        if (clientId % 2 == 1 && random.nextBoolean()) {
+            var id = new RequestId(HostClock.exactMillis(startNanos), clientId + "." + requestIds++);
+            var write = RetriedWrite.of(request, id, onViolation);
+            if (write != null) {
+                attempt(write, request, startNanos, 1);
+                return;
+            }
+        }
         rpc.call(host, request, TIMEOUT_NANOS, result -> {
             inFlight = false;
             recorder.recordCall(clientId, host.name(), request, startNanos, result);
@@ -89,6 +107,27 @@ public final class KvClient {
             if (result instanceof CallResult.Success success)
                 workload.observeRevision(Operation.revision(success.response()));
             else server = random.nextInt(hosts.size());
+            start();
+        });
+    }
+
+    private void attempt(RetriedWrite write, Message request, long firstNanos, int number) {
+        var host = hosts.get(server);
+        long startNanos = queue.now();
+        rpc.call(host, write.command(host.clock().millis(startNanos)), TIMEOUT_NANOS, attempt -> {
+            write.onAttempt(host.name(), attempt);
+            if (!RetriedWrite.isUnavailable(attempt)) liveness.onCallCompleted(host, startNanos, attempt);
+            server = random.nextInt(hosts.size());
+            boolean again =
+                    !Recorder.isKnown(attempt) || (attempt instanceof CallResult.Success && random.nextInt(4) == 0);
+            if (again && number < MAX_ATTEMPTS && !stopped) {
+                attempt(write, request, firstNanos, number + 1);
+                return;
+            }
+            inFlight = false;
+            recorder.recordCall(clientId, write.server(), request, firstNanos, write.result());
+            if (write.result() instanceof CallResult.Success success)
+                workload.observeRevision(Operation.revision(success.response()));
             start();
         });
     }

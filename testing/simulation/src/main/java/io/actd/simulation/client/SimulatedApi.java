@@ -55,6 +55,12 @@ final class SimulatedApi {
             case LeaseKeepAliveRequest keepAlive -> member.keepAlive(keepAlive.getID(), callback);
             case LeaseTimeToLiveRequest timeToLive ->
                 member.timeToLive(timeToLive.getID(), timeToLive.getKeys(), callback);
+            case InternalRaftRequest retried
+            when !retried.getClientRequestId().isEmpty() -> {
+                if (member.state().members().allows(Feature.EXTENSIONS))
+                    write(member, command(member).mergeFrom(retried), callback);
+                else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+            }
             case InternalRaftRequest asUser -> serveUser(member, asUser, callback);
             default ->
                 throw new IllegalArgumentException(

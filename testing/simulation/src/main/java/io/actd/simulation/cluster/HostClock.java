@@ -28,6 +28,16 @@ public final class HostClock {
         offsetMillis += millis;
     }
 
+    /** Returns the wall-clock time of a host without drift or jumps, at this time of the simulation. */
+    public static long exactMillis(long nowNanos) {
+        return EPOCH_MILLIS + nowNanos / 1_000_000;
+    }
+
+    /** Like {@link #exactMillis}, with the jumps of this clock. */
+    public long millis(long nowNanos) {
+        return exactMillis(nowNanos) + offsetMillis;
+    }
+
     /** Returns the view of this clock for one process. */
     Clock of(VirtualProcess process) {
         return new Clock() {

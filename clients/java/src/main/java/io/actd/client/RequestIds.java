@@ -1,0 +1,127 @@
+package io.actd.client;
+
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the request IDs of one client, if the cluster supports them. Thread-safe.
+ *
+ * <p>The first write waits for a Status call that finds this out. Asking after a lost response would be too late: a
+ * member may have ignored the ID and then have been upgraded. Later calls refresh the answer in the background.
+ */
+final class RequestIds {
+    private static final long MIN_REFRESH_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long MAX_REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final Supplier<Call<?, ?, Boolean>> askCluster;
+    private final String clientId = UUID.randomUUID().toString();
+    private final AtomicLong sequence = new AtomicLong();
+
+    /** The cluster's time minus this machine's. */
+    private volatile long offsetMillis;
+
+    // This field and all below are guarded by this.
+    private final List<Runnable> waiting = new ArrayList<>();
+    private @Nullable Call<?, ?, Boolean> lastQuestion;
+    private boolean asking;
+    private boolean known;
+    private boolean supported;
+    private long refreshNanos = MIN_REFRESH_NANOS;
+    private long refreshAtNanos = System.nanoTime();
+
+    RequestIds(Supplier<Call<?, ?, Boolean>> askCluster) {
+        this.askCluster = askCluster;
+    }
+
+    /** Whether a cluster that supports IDs applies this method once for each ID. */
+    static boolean appliesTo(MethodDescriptor<?, ?> method) {
+        return method == KVGrpc.getPutMethod()
+                || method == KVGrpc.getTxnMethod()
+                || method == KVGrpc.getDeleteRangeMethod()
+                || method == LeaseGrpc.getLeaseGrantMethod()
+                || method == ExtensionGrpc.getUndoMethod();
+    }
+
+    /** Runs {@code write} as soon as it is known whether the cluster supports IDs, or the attempt to find out has failed. */
+    void whenKnown(Runnable write) {
+        boolean ready;
+        boolean ask;
+        synchronized (this) {
+            ready = known;
+            if (!ready) waiting.add(write);
+            ask = !asking && (!known || System.nanoTime() - refreshAtNanos >= 0);
+            asking |= ask;
+        }
+        if (ready) write.run();
+        if (!ask) return;
+        var question = askCluster.get();
+        synchronized (this) {
+            lastQuestion = question;
+        }
+        question.whenComplete(this::onAnswer);
+    }
+
+    private void onAnswer(@Nullable Boolean answer, @Nullable Throwable failure) {
+        List<Runnable> writes;
+        synchronized (this) {
+            asking = false;
+            known |= !(failure instanceof StoreUnavailableException);
+            if (answer != null) supported = answer;
+            // The answer may have come from a member that lags behind, so the first refreshes come soon.
+            refreshAtNanos = System.nanoTime() + (supported ? MAX_REFRESH_NANOS : refreshNanos);
+            refreshNanos = Math.min(2 * refreshNanos, MAX_REFRESH_NANOS);
+            writes = List.copyOf(waiting);
+            waiting.clear();
+        }
+        writes.forEach(Runnable::run);
+    }
+
+    synchronized boolean isKnown() {
+        return known;
+    }
+
+    /** Says why the cluster has not answered, for a write that timed out while it was waiting. */
+    String failureReasons() {
+        Call<?, ?, Boolean> question;
+        synchronized (this) {
+            question = lastQuestion;
+        }
+        return question == null ? "no response" : question.failureReasons();
+    }
+
+    /** Returns a new ID, or null if the cluster is not known to support them. */
+    @Nullable
+    String next() {
+        synchronized (this) {
+            if (!supported) return null;
+        }
+        return Math.max(0, System.currentTimeMillis() + offsetMillis) + "-" + clientId + "-"
+                + sequence.incrementAndGet();
+    }
+
+    /** Adopts the cluster's time if the error rejects the time of an ID, and returns whether it does. */
+    boolean adjustClock(String error) {
+        int at = error.lastIndexOf(RequestId.CLUSTER_TIME);
+        if (!error.startsWith("actd: request ID") || at < 0) return false;
+        try {
+            setClusterTime(Long.parseLong(error.substring(at + RequestId.CLUSTER_TIME.length())));
+            return true;
+        } catch (NumberFormatException e) {
+            return false;
+        }
+    }
+
+    void setClusterTime(long unixMillis) {
+        offsetMillis = unixMillis - System.currentTimeMillis();
+    }
+}

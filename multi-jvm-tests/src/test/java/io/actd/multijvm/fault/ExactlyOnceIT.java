@@ -1,0 +1,150 @@
+package io.actd.multijvm.fault;
+
+import static io.actd.multijvm.client.EtcdClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.testkit.TcpProxy;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Puts each key once, breaks the connection or kills the leader while a batch of puts is in flight, and retries those
+ * without a response at another member. A key whose version is above 1 was written twice.
+ */
+@Isolated
+@Tag("soak")
+class ExactlyOnceIT {
+    private static final int RETRIES = 10_000;
+    private static final int BATCH = 500;
+    private static final int ROUNDS_PER_KILL = 8;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster().dedicated();
+
+    @Test
+    void tenThousandForcedRetries_duplicatesOnlyWithoutIds() throws Exception {
+        cluster.start(3);
+        assertEquals(0, new Run(true).countDuplicates());
+        assertTrue(new Run(false).countDuplicates() > 0);
+    }
+
+    private final class Run {
+        private final boolean withIds;
+        private final Map<String, Long> acknowledged = new HashMap<>();
+        private int writes;
+        private int retried;
+        private int kills;
+        private long duplicates;
+
+        Run(boolean withIds) {
+            this.withIds = withIds;
+        }
+
+        long countDuplicates() throws Exception {
+            int round = 0;
+            for (; retried < RETRIES; round++) round(round);
+            System.out.printf(
+                    "ExactlyOnceIT: %s IDs: %d puts, %d retried after %d kills and %d broken connections, %d applied twice%n",
+                    withIds ? "with" : "without", writes, retried, kills, round - kills, duplicates);
+            return duplicates;
+        }
+
+        private void round(int round) throws Exception {
+            var members = cluster.members();
+            var killed = round % ROUNDS_PER_KILL == 1 ? cluster.leader() : null;
+            var first = killed != null ? killed : members.get(round % members.size());
+            var second = members.get((members.indexOf(first) + 1) % members.size());
+            // The key is also the request ID.
+            var prefix = System.currentTimeMillis() + "-" + withIds + round;
+            var keys = new ArrayList<String>();
+            for (int i = 0; i < BATCH; i++) keys.add(prefix + "/" + i);
+            writes += BATCH;
+
+            try (var proxy = new TcpProxy("http://" + first.process().endpoint());
+                    var client = EtcdClient.connect(URI.create(proxy.url()).getAuthority(), TIMEOUT)) {
+                client.get("connected");
+                var calls = send(client, keys);
+                calls.getFirst().get();
+                if (killed != null) killed.kill();
+                proxy.rejectConnections();
+                removeAcknowledged(keys, calls);
+            }
+            retried += keys.size();
+            retry(second, keys, prefix);
+            if (killed == null) return;
+            kills++;
+            killed.restart();
+        }
+
+        private void retry(ClusterMember member, List<String> keys, String prefix) {
+            try (var client = EtcdClient.connect(member.process().endpoint(), TIMEOUT)) {
+                Await.until("all retries succeed", TIMEOUT, () -> {
+                    removeAcknowledged(keys, send(client, keys));
+                    return keys.isEmpty();
+                });
+                var range =
+                        RangeRequest.newBuilder().setKey(bytes(prefix + "/")).setRangeEnd(bytes(prefix + "0"));
+                var stored = client.call(KVGrpc.getRangeMethod(), range.build()).getKvsList();
+                assertEquals(BATCH, stored.size());
+                for (var keyValue : stored) {
+                    if (keyValue.getVersion() > 1) duplicates++;
+                    else
+                        assertEquals(
+                                keyValue.getModRevision(),
+                                acknowledged.get(keyValue.getKey().toStringUtf8()));
+                }
+            }
+        }
+
+        private List<ListenableFuture<PutResponse>> send(EtcdClient client, List<String> keys) {
+            var calls = new ArrayList<ListenableFuture<PutResponse>>();
+            for (var key : keys) {
+                var metadata = new Metadata();
+                if (withIds) metadata.put(Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER), key);
+                calls.add(KVGrpc.newFutureStub(client.channel())
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata))
+                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .put(PutRequest.newBuilder().setKey(bytes(key)).build()));
+            }
+            return calls;
+        }
+
+        private void removeAcknowledged(List<String> keys, List<ListenableFuture<PutResponse>> calls) {
+            for (int i = 0; i < calls.size(); i++) {
+                try {
+                    acknowledged.put(
+                            keys.get(i),
+                            Futures.getUnchecked(calls.get(i)).getHeader().getRevision());
+                } catch (UncheckedExecutionException e) {
+                    // The outcome is unknown, so the key stays in the list.
+                }
+            }
+            keys.removeIf(acknowledged::containsKey);
+        }
+    }
+}

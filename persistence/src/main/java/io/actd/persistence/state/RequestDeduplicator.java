@@ -1,0 +1,94 @@
+package io.actd.persistence.state;
+
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.InternalRaftRequest;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a command with a request ID at most once, and gives each retry the original result (thesis §6.3). Unlike the
+ * thesis, it needs no sessions, because an ID has a creation time: see {@link RequestTable}.
+ */
+final class RequestDeduplicator implements RequestView {
+    private final RequestTable table;
+    private final MvccStore store;
+    private final AuthTable auth;
+    private final ResponseHeaders headers;
+    private final LongAdder replays = new LongAdder();
+    private final LongAdder rejections = new LongAdder();
+
+    RequestDeduplicator(RequestTable table, MvccStore store, AuthTable auth, ResponseHeaders headers) {
+        this.table = table;
+        this.store = store;
+        this.auth = auth;
+        this.headers = headers;
+    }
+
+    /**
+     * Executes an authorized command, unless it is a retry. Writer thread only.
+     *
+     * @param alarm the error of an alarm that blocks the command. It does not affect a retry, and is not kept, so the
+     *     client can send the same ID again later
+     */
+    CommandResult execute(
+            InternalRaftRequest command,
+            @Nullable EtcdError alarm,
+            Function<InternalRaftRequest, CommandResult> executor) {
+        var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
+        if (fingerprint == null || fingerprint.unixMillis() < 0) return reject(EtcdError.REQUEST_ID_INVALID, "");
+        var key = key(command, fingerprint);
+        var kept = table.get(key);
+        if (kept != null) {
+            var record = ByteBuffer.wrap(kept);
+            if (record.getLong() != fingerprint.request()) return reject(EtcdError.REQUEST_ID_REUSED, "");
+            replays.increment();
+            return ResultCodec.decode(record, store, headers);
+        }
+        var error = table.check(key, command.getUnixMillis());
+        if (error != null)
+            return reject(error, RequestId.CLUSTER_TIME + table.clusterMillis(key, command.getUnixMillis()));
+        if (alarm != null) return CommandResult.failure(alarm);
+
+        var result = executor.apply(command);
+        var encoded = ResultCodec.encode(result, store.revision());
+        var record = ByteBuffer.allocate(Long.BYTES + encoded.length).putLong(fingerprint.request());
+        table.add(key, record.put(encoded).array(), command.getUnixMillis());
+        return result;
+    }
+
+    private RequestTable.Key key(InternalRaftRequest command, RequestFingerprint fingerprint) {
+        var user = auth.current().enabled() ? command.getHeader().getUsername() : "";
+        return new RequestTable.Key(
+                RequestFingerprint.hash(RecordCodec.utf8(user)), fingerprint.unixMillis(), fingerprint.id());
+    }
+
+    private CommandResult reject(EtcdError error, String detail) {
+        rejections.increment();
+        return CommandResult.failure(error, detail);
+    }
+
+    @Override
+    public boolean hasResult(InternalRaftRequest command) {
+        var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
+        return fingerprint != null && table.get(key(command, fingerprint)) != null;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return table.sizeBytes();
+    }
+
+    @Override
+    public long replays() {
+        return replays.sum();
+    }
+
+    @Override
+    public long rejections() {
+        return rejections.sum();
+    }
+}
