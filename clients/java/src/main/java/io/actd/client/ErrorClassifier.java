@@ -94,6 +94,9 @@ final class ErrorClassifier {
                 text.contains("authentication failed") || TOKEN_ERRORS.contains(text)
                         ? new AccessDeniedException(text, code)
                         : new StoreException(text, code);
+            case UNIMPLEMENTED ->
+                new StoreException(
+                        text.contains("actdpb.Extension") ? "this call needs an actd server: " + text : text, code);
             default -> new StoreException(text, code);
         };
     }

@@ -25,6 +25,18 @@ import org.junit.jupiter.api.Test;
 /** Reads, writes and transactions. */
 class StoreTest extends ServerTest {
     @Test
+    void callThatOnlyActdHas_saysSoAgainstEtcd() {
+        long revision = store.put("only-actd", "v");
+        if (target == ServerUnderTest.ACTD) {
+            assertEquals(
+                    1, store.changes(Keys.key("only-actd"), revision - 1, 0).size());
+        } else {
+            var failure = assertThrows(StoreException.class, () -> store.changes(Keys.key("only-actd"), 0, 0));
+            assertTrue(failure.getMessage().startsWith("this call needs an actd server"), failure.getMessage());
+        }
+    }
+
+    @Test
     void putGetDelete_roundTrips() {
         long revision = store.put("a/1", "50");
         var keyValue = store.get("a/1").orElseThrow();
