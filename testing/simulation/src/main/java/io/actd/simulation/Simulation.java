@@ -13,6 +13,7 @@ import io.actd.simulation.client.KvClient;
 import io.actd.simulation.client.LeaseClient;
 import io.actd.simulation.client.LivenessChecker;
 import io.actd.simulation.client.PermissionClient;
+import io.actd.simulation.client.QuotaClient;
 import io.actd.simulation.client.Recorder;
 import io.actd.simulation.client.UndoClient;
 import io.actd.simulation.client.WatchWorkload;
@@ -360,6 +361,7 @@ public final class Simulation {
         private final List<KvClient> clients = new ArrayList<>();
         private final List<LeaseClient> leaseClients = new ArrayList<>();
         private final @Nullable PermissionClient permissionClient;
+        private final @Nullable QuotaClient quotaClient;
         private final WatchWorkload watches;
         private final Compactor compactor;
         private final @Nullable UndoClient undoClient;
@@ -404,12 +406,22 @@ public final class Simulation {
                     hosts, recorder, queue, random.split(), watches.log()::seenRevision, settings.compactEveryNanos());
             boolean undoes = plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 2;
             undoClient = undoes ? new UndoClient(hosts, recorder, queue, random.split()) : null;
+            quotaClient = plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 3
+                    ? new QuotaClient(
+                            FIRST_LEASE_CLIENT_ID - 5,
+                            hosts,
+                            recorder,
+                            queue,
+                            random.split(),
+                            Simulation.this::reportViolation)
+                    : null;
         }
 
         void start() {
             clients.forEach(KvClient::start);
             leaseClients.forEach(LeaseClient::start);
             if (permissionClient != null) permissionClient.start();
+            if (quotaClient != null) quotaClient.start();
             watches.start();
             compactor.start();
             if (undoClient != null) undoClient.start();
@@ -437,6 +449,7 @@ public final class Simulation {
             clients.forEach(KvClient::stop);
             leaseClients.forEach(LeaseClient::stop);
             if (permissionClient != null) permissionClient.stop();
+            if (quotaClient != null) quotaClient.stop();
             watches.stopCancelling();
             compactor.stop();
             if (undoClient != null) undoClient.stop();
@@ -453,6 +466,7 @@ public final class Simulation {
                     && clients.stream().allMatch(KvClient::isIdle)
                     && leaseClients.stream().allMatch(LeaseClient::isIdle)
                     && (permissionClient == null || permissionClient.isIdle())
+                    && (quotaClient == null || quotaClient.isIdle())
                     && watches.livenessViolations().isEmpty();
         }
     }

@@ -1,5 +1,6 @@
 package io.actd.simulation.check;
 
+import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.state.StateMachine;
 import io.actd.simulation.cluster.Host;
@@ -19,13 +20,15 @@ public final class AppliedStateChecker {
     /**
      * The parts of a member's state at an index that are cheap to compare.
      *
-     * @param tablesHash the hash of leases, members and voters
+     * @param tablesHash the hash of leases, members, voters, and quotas with their usage
      */
     record State(long term, long revision, long compactedRevision, int tablesHash) {
         static State of(StateMachine stateMachine) {
             var store = stateMachine.store();
+            var quotas =
+                    stateMachine.quotas().stream().map(Message::toByteString).toList();
             int tablesHash = Objects.hash(
-                    stateMachine.leases().all(), stateMachine.members().all(), stateMachine.membership());
+                    stateMachine.leases().all(), stateMachine.members().all(), stateMachine.membership(), quotas);
             return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);
         }
     }
