@@ -60,6 +60,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
     private CommandException explained(int exitCode, RuntimeException failure) {
         var text = String.valueOf(failure.getMessage());
+        if (text.startsWith("unknown service actdpb.")) text = "this command needs actd, but the server is etcd";
         return new CommandException(exitCode, text + QuorumDiagnosis.explain(text, flags()));
     }
 

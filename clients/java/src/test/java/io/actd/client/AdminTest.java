@@ -65,6 +65,12 @@ class AdminTest extends ServerTest {
     }
 
     @Test
+    void quotas_needActd() {
+        if (target == ServerUnderTest.ETCD) assertRejected("needs actd", store::quotas);
+        else assertEquals(List.of(), store.quotas());
+    }
+
+    @Test
     void usersAndRoles_controlAccess() {
         var auth = store.auth();
         auth.addUser("root", "secret");

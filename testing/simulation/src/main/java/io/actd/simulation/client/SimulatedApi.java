@@ -21,8 +21,8 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.UndoRequest;
 import java.util.function.Supplier;
 
 /** Executes requests as the API layer does after its checks, but without a network. Runs in the member's process. */
@@ -60,8 +60,8 @@ final class SimulatedApi {
             when !retried.getClientRequestId().isEmpty() -> {
                 if (member.state().members().allows(Feature.EXTENSIONS))
                     write(member, command(member).mergeFrom(retried), callback);
-else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
-}
+                else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+            }
             case QuotaSetRequest quota -> {
                 if (member.state().members().allows(Feature.EXTENSIONS))
                     write(member, command(member).setQuotaSet(quota), callback);
