@@ -75,6 +75,11 @@ class ArchitectureTest {
                 .matching("io.actd.(**)")
                 .should()
                 .beFreeOfCycles()
+                // command.proto imports extension.proto, but shares its Java package with rpc.proto, which that
+                // imports.
+                .ignoreDependency(
+                        JavaClass.Predicates.resideInAPackage("io.actd.protocol.api"),
+                        JavaClass.Predicates.resideInAPackage("io.actd.protocol.extension"))
                 .check(SERVER);
     }
 
