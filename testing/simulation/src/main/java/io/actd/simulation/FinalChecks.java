@@ -1,6 +1,7 @@
 package io.actd.simulation;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.state.LeaseView.LeaseInfo;
 import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
@@ -42,7 +43,7 @@ final class FinalChecks {
     }
 
     /**
-     * Returns whether all probe writes have succeeded and all members have the same applied index and this revision.
+     * Returns whether all probe writes have succeeded, all keys with a TTL have expired, and all members have the same applied index and this revision.
      */
     boolean hasConverged(long collectedRevision) {
         if (!probers.stream().allMatch(Prober::succeeded)) return false;
@@ -54,6 +55,7 @@ final class FinalChecks {
             if (applied != -1 && appliedIndex != applied) return false;
             applied = appliedIndex;
             if (api.state().store().revision() != collectedRevision) return false;
+            if (api.state().leases().all().stream().anyMatch(LeaseInfo::isImplicit)) return false;
         }
         return true;
     }

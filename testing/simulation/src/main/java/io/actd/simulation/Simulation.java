@@ -9,6 +9,7 @@ import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.check.RaftInvariants;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.client.Compactor;
+import io.actd.simulation.client.ExpiringPutClient;
 import io.actd.simulation.client.KvClient;
 import io.actd.simulation.client.LeaseClient;
 import io.actd.simulation.client.LivenessChecker;
@@ -28,6 +29,7 @@ import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
 import io.actd.simulation.scheduler.VirtualProcess;
+import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaseChecker;
 import io.actd.testkit.check.RevisionOrderChecker;
@@ -51,6 +53,7 @@ public final class Simulation {
     private static final int MIN_WINDOW_OPERATIONS = 20;
 
     private static final int FIRST_LEASE_CLIENT_ID = 50;
+    private static final int EXPIRING_PUT_CLIENT_ID = 69;
     private static final int FIRST_PINNED_CLIENT_ID = 70;
     private static final KvClient.Pacing PINNED_CLIENT_PACING = new KvClient.Pacing(200_000_000, 20, 200_000_000);
 
@@ -171,7 +174,8 @@ public final class Simulation {
         if (violations.isEmpty()) violations.addAll(load.watches.livenessViolations());
         var log = load.watches.log().events();
         load.watches.stop();
-        var history = new History(recorder.operations(), log, recorder.watches(), recorder.expirableLeases());
+        var history = ExpiringPuts.resolve(
+                new History(recorder.operations(), log, recorder.watches(), recorder.expirableLeases()));
         if (checksEnabled && violations.isEmpty()) check(history);
         return new Report(
                 trace.hash(),
@@ -246,8 +250,9 @@ public final class Simulation {
         var windows = WindowedLinearizabilityChecker.check(history, MIN_WINDOW_OPERATIONS);
         searchedWindows = windows.windows();
         windows.failures().forEach(failure -> reportViolation("WINDOW " + failure));
-        for (var violation :
-                LeaseChecker.check(history, recorder.leases(), 1 + FaultGenerator.maxClockDrift(plan.faults())))
+        var leases = new ArrayList<>(recorder.leases());
+        leases.addAll(ExpiringPuts.leases(history.operations(), history.log()));
+        for (var violation : LeaseChecker.check(history, leases, 1 + FaultGenerator.maxClockDrift(plan.faults())))
             reportViolation(violation.rule() + " " + violation.evidence());
     }
 
@@ -362,6 +367,7 @@ public final class Simulation {
         private final List<LeaseClient> leaseClients = new ArrayList<>();
         private final @Nullable PermissionClient permissionClient;
         private final @Nullable QuotaClient quotaClient;
+        private final List<ExpiringPutClient> expiringPutClients = new ArrayList<>();
         private final WatchWorkload watches;
         private final Compactor compactor;
         private final @Nullable UndoClient undoClient;
@@ -415,11 +421,15 @@ public final class Simulation {
                             random.split(),
                             Simulation.this::reportViolation)
                     : null;
+            if (plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 1)
+                expiringPutClients.add(
+                        new ExpiringPutClient(EXPIRING_PUT_CLIENT_ID, hosts, recorder, queue, random.split()));
         }
 
         void start() {
             clients.forEach(KvClient::start);
             leaseClients.forEach(LeaseClient::start);
+            expiringPutClients.forEach(ExpiringPutClient::start);
             if (permissionClient != null) permissionClient.start();
             if (quotaClient != null) quotaClient.start();
             watches.start();
@@ -448,6 +458,7 @@ public final class Simulation {
         void stop() {
             clients.forEach(KvClient::stop);
             leaseClients.forEach(LeaseClient::stop);
+            expiringPutClients.forEach(ExpiringPutClient::stop);
             if (permissionClient != null) permissionClient.stop();
             if (quotaClient != null) quotaClient.stop();
             watches.stopCancelling();
@@ -465,6 +476,7 @@ public final class Simulation {
                     && (undoClient == null || undoClient.isIdle())
                     && clients.stream().allMatch(KvClient::isIdle)
                     && leaseClients.stream().allMatch(LeaseClient::isIdle)
+                    && expiringPutClients.stream().allMatch(ExpiringPutClient::isIdle)
                     && (permissionClient == null || permissionClient.isIdle())
                     && (quotaClient == null || quotaClient.isIdle())
                     && watches.livenessViolations().isEmpty();

@@ -67,6 +67,7 @@ final class SimulatedApi {
                     write(member, command(member).setQuotaSet(quota), callback);
                 else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
             }
+            case InternalRaftRequest put when put.hasPutOptions() -> putWithOptions(member, put, callback);
             case InternalRaftRequest asUser -> serveUser(member, asUser, callback);
             default ->
                 throw new IllegalArgumentException(
@@ -76,6 +77,13 @@ final class SimulatedApi {
 
     private static InternalRaftRequest.Builder command(MemberApi member) {
         return InternalRaftRequest.newBuilder().setHeader(Command.internalHeader(member.nextRequestId()));
+    }
+
+    private static void putWithOptions(MemberApi member, InternalRaftRequest put, ResponseCallback callback) {
+        var command = command(member).mergeFrom(put);
+        command.getPutOptionsBuilder().setLeaseId(member.nextRequestId() & Long.MAX_VALUE);
+        if (member.state().members().allows(Feature.EXTENSIONS)) write(member, command, callback);
+        else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
     }
 
     /** Executes a request with the permissions of the user in its header. */
