@@ -44,6 +44,12 @@ final class RequestHead {
             super(status.message(), null, false, false);
             this.response = GrpcResponses.failed(status).withStatus(httpStatus);
         }
+
+        /** For a client that would not show a gRPC status. */
+        RejectedException(int httpStatus, String text) {
+            super(text, null, false, false);
+            this.response = HttpResponse.create().withStatus(httpStatus).withEntity(text + "\n");
+        }
     }
 
     private final String method;
@@ -102,7 +108,10 @@ final class RequestHead {
                     .withUri(uri(template.getAttribute(AttributeKeys.sslSession).isPresent()))
                     .withHeaders(headers)
                     .withEntity(body.apply(parsedContentType()));
-        } catch (IllegalUriException | IllegalArgumentException e) {
+        } catch (IllegalUriException e) {
+            throw new RejectedException(
+                    400, "actd: malformed URL; encode percent signs and characters that are not ASCII");
+        } catch (IllegalArgumentException e) {
             throw new RejectedException(400, GrpcStatus.internal("malformed request: " + e.getMessage()));
         }
     }

@@ -19,6 +19,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.RangeRequest;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -177,6 +178,18 @@ class PlainApiTest {
         assertEquals(status, response.statusCode());
         assertTrue(response.body().contains(text), response.body());
         assertTrue(revision(response) > 0);
+    }
+
+    @Test
+    void malformedUrl_isExplainedInTheBody() throws Exception {
+        try (var socket = new Socket("127.0.0.1", server.port())) {
+            socket.getOutputStream()
+                    .write(bytes("GET /v1/kv/100% HTTP/1.0\r\n\r\n").toByteArray());
+
+            var response = ByteString.readFrom(socket.getInputStream()).toStringUtf8();
+            assertTrue(
+                    response.startsWith("HTTP/1.1 400") && response.contains("\r\n\r\nactd: malformed URL"), response);
+        }
     }
 
     @Test
