@@ -328,6 +328,15 @@ class PlainApiTest {
         assertEquals(201, client.put("jobs/", "", "Actd-Sequential", "true").statusCode());
     }
 
+    @Test
+    void retryWithRequestId_getsTheOriginalResponse() {
+        var id = System.currentTimeMillis() + "-plain";
+        var first = client.put("once/?sequential&ttl=1h", "", "Actd-Request-Id", id);
+
+        assertEquals(summary(first), summary(client.put("once/?sequential&ttl=1h", "", "Actd-Request-Id", id)));
+        assertEquals(first.body(), client.get("once/?keys").body());
+    }
+
     @ParameterizedTest
     @CsvSource({"ttl=120", "ttl=2m", "ttl=119001ms&cas=0"})
     void putWithTtl_attachesALease(String query) {
