@@ -198,7 +198,7 @@ public final class Proposer {
             whenAllowed(
                     Feature.EXTENSIONS,
                     call,
-                    () -> propose(RequestIds.attach(id, request, asSent, caller), caller, callback));
+                    () -> propose(requestIds.attach(id, request, asSent, caller), caller, callback));
     }
 
     /** Checks space and heap for a command whose cost does not follow from its request, and proposes it. */

@@ -24,15 +24,14 @@ final class RequestIds {
     }
 
     /** Returns the command with the request ID, and with the fingerprint of the request as the caller sent it. */
-    static InternalRaftRequest attach(
-            RequestId id, InternalRaftRequest command, InternalRaftRequest asSent, Caller caller) {
+    InternalRaftRequest attach(RequestId id, InternalRaftRequest command, InternalRaftRequest asSent, Caller caller) {
         // This member chose the lease ID, and may have raised the TTL to its minimum.
         var request = asSent.hasPutOptions()
                 ? asSent.toBuilder().setPutOptions(caller.putMetadata().parse()).build()
                 : asSent;
         return command.toBuilder()
                 .setClientRequestId(RequestFingerprint.of(id, request).toBytes())
-                .setUnixMillis(System.currentTimeMillis())
+                .setUnixMillis(member.state().proposalMillis())
                 .build();
     }
 

@@ -16,8 +16,10 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.TcpProxy;
 import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +42,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 class ExactlyOnceIT {
     private static final int RETRIES = 10_000;
-    private static final int BATCH = 500;
-    private static final int ROUNDS_PER_KILL = 8;
+    private static final int BATCH = 1_000;
+    private static final int ROUNDS_PER_KILL = 6;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
@@ -87,11 +90,13 @@ class ExactlyOnceIT {
 
             try (var proxy = new TcpProxy("http://" + first.process().endpoint());
                     var client = EtcdClient.connect(URI.create(proxy.url()).getAuthority(), TIMEOUT)) {
-                client.get("connected");
+                read(client, prefix); // connects
                 var calls = send(client, keys);
-                calls.getFirst().get();
+                Futures.successfulAsList(List.of(calls.getFirst())).get();
+                proxy.pause();
                 if (killed != null) killed.kill();
                 proxy.rejectConnections();
+                proxy.resume();
                 removeAcknowledged(keys, calls);
             }
             retried += keys.size();
@@ -107,9 +112,7 @@ class ExactlyOnceIT {
                     removeAcknowledged(keys, send(client, keys));
                     return keys.isEmpty();
                 });
-                var range =
-                        RangeRequest.newBuilder().setKey(bytes(prefix + "/")).setRangeEnd(bytes(prefix + "0"));
-                var stored = client.call(KVGrpc.getRangeMethod(), range.build()).getKvsList();
+                var stored = read(client, prefix);
                 assertEquals(BATCH, stored.size());
                 for (var keyValue : stored) {
                     if (keyValue.getVersion() > 1) duplicates++;
@@ -119,6 +122,21 @@ class ExactlyOnceIT {
                                 acknowledged.get(keyValue.getKey().toStringUtf8()));
                 }
             }
+        }
+
+        private List<KeyValue> read(EtcdClient client, String prefix) {
+            var range = RangeRequest.newBuilder()
+                    .setKey(bytes(prefix + "/"))
+                    .setRangeEnd(bytes(prefix + "0"))
+                    .build();
+            return Await.pollSlowly("a read succeeds", TIMEOUT, () -> {
+                try {
+                    return Optional.of(
+                            client.call(KVGrpc.getRangeMethod(), range).getKvsList());
+                } catch (StatusRuntimeException e) {
+                    return Optional.empty(); // the leader is changing
+                }
+            });
         }
 
         private List<ListenableFuture<PutResponse>> send(EtcdClient client, List<String> keys) {

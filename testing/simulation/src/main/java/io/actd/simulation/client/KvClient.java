@@ -114,7 +114,7 @@ public final class KvClient {
     private void attempt(RetriedWrite write, Message request, long firstNanos, int number) {
         var host = hosts.get(server);
         long startNanos = queue.now();
-        rpc.call(host, write.command(host.clock().millis(startNanos)), TIMEOUT_NANOS, attempt -> {
+        rpc.call(host, write.command(), TIMEOUT_NANOS, attempt -> {
             write.onAttempt(host.name(), attempt);
             if (!RetriedWrite.isUnavailable(attempt)) liveness.onCallCompleted(host, startNanos, attempt);
             server = random.nextInt(hosts.size());

@@ -44,9 +44,8 @@ final class RetriedWrite {
                 command.setClientRequestId(fingerprint.toBytes()).build(), onViolation);
     }
 
-    /** Returns the command of an attempt at a member with this clock. */
-    InternalRaftRequest command(long unixMillis) {
-        return command.toBuilder().setUnixMillis(unixMillis).build();
+    InternalRaftRequest command() {
+        return command;
     }
 
     /** Returns what the attempts so far say about the write. */

@@ -33,11 +33,6 @@ public final class HostClock {
         return EPOCH_MILLIS + nowNanos / 1_000_000;
     }
 
-    /** Like {@link #exactMillis}, with the jumps of this clock. */
-    public long millis(long nowNanos) {
-        return exactMillis(nowNanos) + offsetMillis;
-    }
-
     /** Returns the view of this clock for one process. */
     Clock of(VirtualProcess process) {
         return new Clock() {
