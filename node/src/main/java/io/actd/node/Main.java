@@ -60,6 +60,7 @@ public final class Main {
                 violation -> PROCESS.onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
         var status = run(List.of(args), System.getenv(), System.out, System.err);
         if (status != RUNNING) System.exit(status);
+        HeapShrinker.start();
     }
 
     /** Does everything {@link #main} does except exit. Returns the exit status, or {@link #RUNNING}. */
