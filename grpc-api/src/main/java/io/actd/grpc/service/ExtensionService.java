@@ -3,15 +3,23 @@ package io.actd.grpc.service;
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
 import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.RpcException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.Extension;
+import io.actd.protocol.extension.LeaseListRequest;
+import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaSetResponse;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.RevisionAtResponse;
+import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.SearchResponse;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.extension.UsageRequest;
@@ -63,5 +71,23 @@ public final class ExtensionService implements Extension {
     @Requires(CHECKED_LATER)
     public CompletionStage<UndoResponse> undo(UndoRequest request) {
         return timeTravel.undo(request);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<SearchResponse> search(SearchRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseListResponse> leaseList(LeaseListRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<ClusterStatusResponse> clusterStatus(ClusterStatusRequest request) {
+        throw new RpcException(EtcdError.NOT_CAPABLE);
     }
 }
