@@ -19,11 +19,14 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.testkit.check.KeyRange;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -68,6 +71,12 @@ public final class EtcdClient implements AutoCloseable {
     /** Calls and waits; throws {@link io.grpc.StatusRuntimeException}. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
         return ClientCalls.blockingUnaryCall(channel, method, options(), request);
+    }
+
+    /** Calls with this metadata and waits. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Metadata headers) {
+        var intercepted = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return ClientCalls.blockingUnaryCall(intercepted, method, options(), request);
     }
 
     /** Calls without waiting. */

@@ -131,6 +131,9 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     public Load load() {
         Load started = Load.start(members(), processes().recorder(), SEED);
         load = started;
+        if (program == ServerUnderTest.ACTD) {
+            started.expiringPuts();
+        }
         boolean hasOwnLoad = dedicated || diskMebibytes > 0;
         if (!hasOwnLoad) {
             started.addConcurrentRequests(IN_FLIGHT);

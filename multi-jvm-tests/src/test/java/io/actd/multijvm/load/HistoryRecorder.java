@@ -1,7 +1,6 @@
 package io.actd.multijvm.load;
 
 import com.google.protobuf.Message;
-import io.actd.multijvm.client.EtcdClient;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.PutRequest;
@@ -10,7 +9,6 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.Operation;
 import io.actd.testkit.check.UnavailabilityDetector;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -19,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Records the requests and responses of all clients of a fault test; thread-safe. */
 public final class HistoryRecorder {
@@ -43,11 +42,10 @@ public final class HistoryRecorder {
     private int writesSinceMark; // guarded by this
 
     /** Makes the call and records it. */
-    <Q extends Message, R extends Message> CallOutcome call(
-            int client, String server, EtcdClient connection, MethodDescriptor<Q, R> method, Q request) {
+    CallOutcome call(int client, String server, Message request, Supplier<Message> call) {
         long begin = System.nanoTime();
         try {
-            R response = connection.call(method, request);
+            Message response = call.get();
             onResponse(client, server, request, begin, response);
             return CallOutcome.SUCCEEDED;
         } catch (StatusRuntimeException e) {

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** Records for every lease of a fault test how it was renewed, and when a watch showed that its key was deleted. */
 final class LeaseRecorder {
@@ -17,6 +19,7 @@ final class LeaseRecorder {
 
     private final Map<Long, LeaseObservations> observationsByLease = new ConcurrentHashMap<>();
     private final Map<Long, Long> deletedNanos = new ConcurrentHashMap<>();
+    private final List<LeaseHistory> implicit = new CopyOnWriteArrayList<>();
 
     /** The key that lives as long as the lease. */
     static ByteString key(long lease) {
@@ -25,6 +28,11 @@ final class LeaseRecorder {
 
     void record(LeaseObservations observations) {
         observationsByLease.put(observations.lease(), observations);
+    }
+
+    /** Adds the leases of puts with a TTL to those that are checked. */
+    void addImplicit(List<LeaseHistory> leases) {
+        implicit.addAll(leases);
     }
 
     /** The newest record of a lease. */
@@ -73,9 +81,9 @@ final class LeaseRecorder {
     }
 
     private List<LeaseHistory> histories() {
-        return observationsByLease.values().stream()
+        var granted = observationsByLease.values().stream()
                 .map(observations ->
-                        observations.toHistory(deletedNanos.getOrDefault(observations.lease(), LeaseHistory.NEVER)))
-                .toList();
+                        observations.toHistory(deletedNanos.getOrDefault(observations.lease(), LeaseHistory.NEVER)));
+        return Stream.concat(granted, implicit.stream()).toList();
     }
 }

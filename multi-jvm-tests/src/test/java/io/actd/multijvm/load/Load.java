@@ -10,6 +10,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaderTerms;
 import io.grpc.Status;
@@ -129,6 +130,13 @@ public final class Load {
         RecordingClient client = new RecordingClient(recorder.nextClient(), servers, first, recorder);
         LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsStopped);
         start("lease holder", client, holder::holdOneLease);
+    }
+
+    /** Adds a client that puts keys with a TTL, some of them sequential. Only the current build of actd supports them. */
+    public Load expiringPuts() {
+        RecordingClient client = new RecordingClient(recorder.nextClient(), servers, 0, recorder);
+        start("expiring writer", client, new ExpiringWriter(client)::putOne);
+        return this;
     }
 
     /** Adds an application that uses jetcd to write, read, watch all keys and hold leases. */
@@ -354,7 +362,9 @@ public final class Load {
         if (application != null) {
             parts.addAll(application.watched());
         }
-        return new History(recorder.operations(), recorder.log(watches.events()), parts, recorder.mayExpire());
+        List<Event> log = recorder.log(watches.events());
+        leases.addImplicit(ExpiringPuts.leases(recorder.ofThisTest(), log));
+        return ExpiringPuts.resolve(new History(recorder.operations(), log, parts, recorder.mayExpire()));
     }
 
     /** Describes wrong events that jetcd delivered. */

@@ -2,6 +2,7 @@ package io.actd.multijvm.load;
 
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.EtcdClient;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,14 @@ final class RecordingClient implements AutoCloseable {
 
     /** Makes the call and records it. */
     <Q extends Message, R extends Message> CallOutcome call(MethodDescriptor<Q, R> method, Q request) {
-        return recorder.call(number, identity(), connection(), method, request);
+        return call(method, request, new Metadata());
+    }
+
+    /** Makes the call with this metadata and records it. */
+    <Q extends Message, R extends Message> CallOutcome call(
+            MethodDescriptor<Q, R> method, Q request, Metadata headers) {
+        var connection = connection();
+        return recorder.call(number, identity(), request, () -> connection.call(method, request, headers));
     }
 
     /** The current connection, for calls that are not recorded. */
