@@ -1,5 +1,6 @@
 package io.actd.grpc.config;
 
+import com.google.protobuf.ByteString;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.auth.AuthConfig;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param serverVersion the etcd version that the member reports, e.g. {@code 3.6.0} (spec MT-9)
  * @param electionTimeout the interval of the leader checks behind {@code hasleader} (spec W-29)
  * @param features the optional features that are enabled
+ * @param servicePrefix the key prefix of service instances; ends with a slash
  * @param audit which calls the audit log records; null if it is disabled
  */
 public record ApiConfig(
@@ -24,6 +26,7 @@ public record ApiConfig(
         ConnectionLimits connections,
         HttpAccess httpAccess,
         Set<ApiFeature> features,
+        ByteString servicePrefix,
         AuthConfig auth,
         @Nullable AuditConfig audit) {
     /** The maximum number of concurrent calls on one connection. */

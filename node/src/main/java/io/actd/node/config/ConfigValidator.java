@@ -52,6 +52,7 @@ public final class ConfigValidator {
         validator.checkCompactHashInterval();
         validator.checkFeatureGates();
         validator.checkLimits();
+        validator.checkKeyPrefix("service-prefix");
         validator.checkSupported();
         validator.warnAboutPlaintextUrls();
         validator.warnAboutValues();
@@ -263,6 +264,13 @@ public final class ConfigValidator {
         if (request > PeerMessage.MAX_COMMAND_BYTES) {
             throw new ConfigException("--max-request-bytes must be at most " + PeerMessage.MAX_COMMAND_BYTES
                     + " (set to " + request + ")");
+        }
+    }
+
+    /** Without the slash, {@code /services} would also cover {@code /services-private/}. */
+    private void checkKeyPrefix(String flag) throws ConfigException {
+        if (!settings.text(flag).endsWith("/")) {
+            throw new ConfigException("--" + flag + " must end with a slash (set to \"" + settings.text(flag) + "\")");
         }
     }
 

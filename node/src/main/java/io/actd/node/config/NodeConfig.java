@@ -28,6 +28,7 @@ public record NodeConfig(
         Raft raft,
         Storage storage,
         Api api,
+        Services services,
         Security security,
         Observability observability,
         Map<FeatureGate, Boolean> gates) {
@@ -136,6 +137,13 @@ public record NodeConfig(
     public record Http(boolean gateway, Set<String> corsOrigins, Set<String> hostWhitelist) {}
 
     /**
+     * The settings of service discovery.
+     *
+     * @param prefix the key prefix of service instances; ends with a slash
+     */
+    public record Services(String prefix) {}
+
+    /**
      * TLS for clients and peers, authentication and auditing.
      *
      * @param skipPeerHostCheck accept a peer's certificate regardless of the hosts it names
@@ -183,7 +191,7 @@ public record NodeConfig(
                 bootstrap.forceNew(),
                 bootstrap.replaceLostDisks(),
                 Optional.empty());
-        return new NodeConfig(name, urls, updated, raft, storage, api, security, observability, gates);
+        return new NodeConfig(name, urls, updated, raft, storage, api, services, security, observability, gates);
     }
 
     /** Returns the directory that contains {@code member/}. */

@@ -12,6 +12,7 @@ import io.actd.node.config.NodeConfig.LogRetention;
 import io.actd.node.config.NodeConfig.Observability;
 import io.actd.node.config.NodeConfig.Quota;
 import io.actd.node.config.NodeConfig.Raft;
+import io.actd.node.config.NodeConfig.Services;
 import io.actd.node.config.NodeConfig.Storage;
 import io.actd.node.config.NodeConfig.Urls;
 import io.actd.node.flag.ConfigException;
@@ -55,6 +56,7 @@ final class NodeConfigReader {
                 raft(),
                 storage,
                 api(),
+                new Services(flags.text("service-prefix")),
                 SecurityFlags.read(flags),
                 observability(),
                 flags.gates());

@@ -1,5 +1,6 @@
 package io.actd.node.server;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.member.MemberConfig;
@@ -102,6 +103,7 @@ final class ComponentSettings {
                         new ApiConfig.KeepAlive(keepAlive.interval(), keepAlive.timeout())),
                 new ApiConfig.HttpAccess(http.corsOrigins(), http.hostWhitelist()),
                 features,
+                ByteString.copyFromUtf8(config.services().prefix()),
                 security.auth(),
                 audit(config, security));
     }
