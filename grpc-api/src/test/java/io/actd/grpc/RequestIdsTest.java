@@ -123,6 +123,10 @@ class RequestIdsTest {
         try {
             assertEquals(first, put(applied));
             long index = server.member().state().appliedIndex();
+            var other = PutRequest.newBuilder().setKey(bytes("other")).build();
+            assertEquals(
+                    "RESOURCE_EXHAUSTED " + EtcdError.NO_SPACE.text(),
+                    errorOf(() -> KVGrpc.newBlockingStub(applied).put(other)));
             assertEquals("RESOURCE_EXHAUSTED " + EtcdError.NO_SPACE.text(), errorOf(() -> put(blocked)));
             assertEquals(index, server.member().state().appliedIndex());
         } finally {

@@ -193,7 +193,7 @@ public final class Proposer {
             return;
         }
         var id = RequestId.parse(text);
-        if (id == null) call.reject(EtcdError.REQUEST_ID_INVALID);
+        if (id == null) callback.complete(Outcome.failure(EtcdError.REQUEST_ID_INVALID));
         else
             whenAllowed(
                     Feature.EXTENSIONS,

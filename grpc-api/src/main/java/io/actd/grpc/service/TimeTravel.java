@@ -68,6 +68,12 @@ public final class TimeTravel {
             return;
         }
         var cost = member.state().timeTravel().costOf(request);
+        // Spares all members the work. A retry conflicts with its own first attempt, so only the applier can judge it.
+        var failure = cost.failure();
+        if (failure != null && call.caller().requestId() == null) {
+            call.complete(failure);
+            return;
+        }
         proposer.propose(
                 proposer.command(call.caller()).setUndo(request).build(), cost.heap(), cost.spaceBytes(), call);
     }

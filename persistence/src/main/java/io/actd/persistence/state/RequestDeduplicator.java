@@ -2,6 +2,7 @@ package io.actd.persistence.state;
 
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.nio.ByteBuffer;
@@ -54,6 +55,8 @@ final class RequestDeduplicator implements RequestView {
         if (alarm != null) return CommandResult.failure(alarm);
 
         var result = executor.apply(command);
+        // An undo finds out only while it runs whether the alarm blocks it.
+        if (result.outcome().equals(Outcome.failure(EtcdError.NO_SPACE))) return result;
         var encoded = ResultCodec.encode(result, store.revision());
         var record = ByteBuffer.allocate(Long.BYTES + encoded.length).putLong(fingerprint.request());
         table.add(key, record.put(encoded).array(), command.getUnixMillis());
@@ -74,7 +77,9 @@ final class RequestDeduplicator implements RequestView {
     @Override
     public boolean hasResult(InternalRaftRequest command) {
         var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
-        return fingerprint != null && table.get(key(command, fingerprint)) != null;
+        if (fingerprint == null) return false;
+        var kept = table.get(key(command, fingerprint));
+        return kept != null && ByteBuffer.wrap(kept).getLong() == fingerprint.request();
     }
 
     @Override

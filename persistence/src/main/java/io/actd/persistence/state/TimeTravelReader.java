@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves RevisionAt, Changes and the dry run of Undo from the applied state. As with {@link StateReader}, the caller
@@ -39,7 +40,7 @@ public final class TimeTravelReader {
      *
      * @param spaceBytes charged against the space quota (spec MT-6)
      */
-    public record UndoCost(HeapCost heap, long spaceBytes) {}
+    public record UndoCost(HeapCost heap, long spaceBytes, Outcome.@Nullable Failure failure) {}
 
     private final CurrentState current;
     private final ResponseHeaders headers;
@@ -155,15 +156,17 @@ public final class TimeTravelReader {
         });
     }
 
-    /** Estimates an undo from the index. One that cannot succeed costs nothing. */
+    /** Estimates an undo from the index. One that cannot succeed costs nothing, and has a failure. */
     public UndoCost costOf(UndoRequest request) {
         var state = current.get();
         var plan = new UndoPlan(request, state.store, state.leases);
-        if (plan.check() != null) return new UndoCost(new HeapCost(Budget.STATE, 0), 0);
+        var failure = plan.check();
+        if (failure != null) return new UndoCost(new HeapCost(Budget.STATE, 0), 0, failure);
         var extent = plan.extent();
         return new UndoCost(
                 new HeapCost(Budget.STATE, RESTORED_KEY_HEAP_BYTES * extent.oldKeys() + 2 * extent.oldKeyBytes()),
-                SpaceCost.PUT_OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes());
+                SpaceCost.PUT_OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes(),
+                null);
     }
 
     /** Repeats a read during which a compaction was accepted. The next attempt reports it if it matters. */

@@ -40,7 +40,8 @@ record UndoExecutor(MvccStore store, LeaseTable leases, AlarmView alarms, QuotaT
         if (exceeded != null) return exceeded;
 
         var txn = store.write();
-        plan.forEach(change -> write(txn, change));
+        if (response.getCreated() + response.getUpdated() + response.getDeleted() > 0)
+            plan.forEach(change -> write(txn, change));
         var events = KvExecutor.commit(txn);
         return CommandResult.success(
                 response.setHeader(headers.at(store.revision())).build(), events);

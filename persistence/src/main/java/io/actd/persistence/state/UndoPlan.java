@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class UndoPlan {
     // Other commands wait while an undo is applied. All members must have the same limits.
     static final int MAX_KEYS = 100_000;
+    static final int MAX_RANGE_KEYS = 1_000_000;
     static final long MAX_BYTES = 128 << 20;
 
     private static final int MAX_NAMED_KEY_BYTES = 256;
@@ -50,6 +51,13 @@ final class UndoPlan {
                     "unchanged_since must be the revision of a dry run, and not before to_revision");
         }
         if (to < store.compactedRevision()) return new Outcome.Failure(EtcdError.COMPACTED, "");
+        long keys = store.range(KeyRange.of(request.getKey(), request.getRangeEnd()), 0, -1)
+                .count();
+        if (keys > MAX_RANGE_KEYS) {
+            return new Outcome.Failure(
+                    EtcdError.UNDO_TOO_LARGE,
+                    "the range has " + keys + " keys, and the limit is " + MAX_RANGE_KEYS + "; undo smaller ranges");
+        }
         var changed = guarded ? history.firstChangedAfter(since) : null;
         if (changed != null)
             return new Outcome.Failure(EtcdError.UNDO_CONFLICT, quote(changed) + " changed after revision " + since);
