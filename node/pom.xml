@@ -30,6 +30,7 @@
     <dependency>
       <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId><scope>runtime</scope>
     </dependency>
+    <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId></dependency> <!-- the wire format of DNS -->
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency> <!-- reads the configuration file -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- For bin/actd. An application that embeds a member has its own SLF4J provider. -->

@@ -47,6 +47,7 @@ public final class ConfigValidator {
         validator.checkCertificates();
         validator.checkTlsFiles();
         AuthSettings.of(settings);
+        DnsFlags.of(settings);
         validator.checkHttpUrls();
         validator.checkTracing();
         validator.checkCompactHashInterval();

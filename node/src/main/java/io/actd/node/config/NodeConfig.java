@@ -140,8 +140,9 @@ public record NodeConfig(
      * The settings of service discovery.
      *
      * @param prefix the key prefix of service instances; ends with a slash
+     * @param dns empty if DNS is disabled
      */
-    public record Services(String prefix) {}
+    public record Services(String prefix, Optional<DnsFlags> dns) {}
 
     /**
      * TLS for clients and peers, authentication and auditing.
@@ -207,7 +208,7 @@ public record NodeConfig(
     /**
      * Builds the configuration from validated flags. Blocks on DNS if {@code --discovery-srv} is set.
      *
-     * @throws ConfigException if the SRV lookup fails, or the auth or audit flags are invalid
+     * @throws ConfigException if the SRV lookup fails, or the auth, audit or DNS flags are invalid
      */
     public static NodeConfig of(FlagValues flags) throws ConfigException {
         return new NodeConfigReader(flags).read();

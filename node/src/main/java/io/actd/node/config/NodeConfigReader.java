@@ -56,7 +56,7 @@ final class NodeConfigReader {
                 raft(),
                 storage,
                 api(),
-                new Services(flags.text("service-prefix")),
+                new Services(flags.text("service-prefix"), DnsFlags.of(flags)),
                 SecurityFlags.read(flags),
                 observability(),
                 flags.gates());

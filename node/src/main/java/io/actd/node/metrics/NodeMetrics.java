@@ -5,6 +5,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMetrics;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.dns.DnsMetrics;
 import io.actd.node.tracing.Tracing;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,11 @@ public final class NodeMetrics {
     /** Registers the counter of dropped audit log lines. */
     public void bindAuditLog(DoubleSupplier dropped) {
         registry.counter("actd_audit_dropped_total", "Audit log lines dropped.", dropped);
+    }
+
+    /** Registers the metrics of the DNS server, and returns their recorder. */
+    public DnsMetrics registerDns() {
+        return new DnsMeters(registry);
     }
 
     /** Binds the gauges of the member's state, which report 0 until then. */

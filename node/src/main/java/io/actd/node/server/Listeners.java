@@ -8,6 +8,7 @@ import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.dns.DnsServer;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -92,6 +94,19 @@ final class Listeners {
         var api = ComponentSettings.api(config, security);
         endpoints = HttpEndpoints.withoutGateway(
                 member, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
+    }
+
+    /** Opens the DNS ports, if any. They close with the metrics ports, or with the actor system at the latest. */
+    void openDns(MemberApi member, BooleanSupplier serving) throws StartupException {
+        if (config.services().dns().isEmpty()) return;
+        try {
+            var dns = new DnsServer(config, member, serving, metrics.registerDns());
+            stops.add(() -> dns.stop().thenApply(stopped -> Done.getInstance()));
+            system.classicSystem()
+                    .registerOnTermination((Runnable) () -> dns.stop().join());
+        } catch (IOException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** True from the moment the last client port is open until a shutdown begins. */
@@ -206,7 +221,7 @@ final class Listeners {
         return new ClientDrain(system, member, api, clientPorts).run().handle((nothing, failure) -> Done.getInstance());
     }
 
-    /** Completes when the metrics and management ports are closed. */
+    /** Completes when the metrics, management and DNS ports are closed. */
     CompletionStage<Done> closeMetrics() {
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());

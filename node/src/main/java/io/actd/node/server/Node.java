@@ -165,7 +165,7 @@ public final class Node {
             listeners.openMetrics(identityResolver::waitReason);
             var identity = identityResolver.resolve(mode);
             StartupLog.write(config, identity, mode instanceof StartMode.Restart);
-            run(identity);
+            run(identity, mode instanceof StartMode.Restart);
             restartIfSuperseded(relaunch);
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
             abort();
@@ -187,7 +187,7 @@ public final class Node {
         }
     }
 
-    private void run(MemberIdentity identity) throws StartupException {
+    private void run(MemberIdentity identity, boolean restart) throws StartupException {
         // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
         ready.thenAccept(member -> member.whenExited().thenAccept(exit -> onMemberExit(exit, member.failure())));
         system.tell(new Guardian.Start(ComponentSettings.member(config, identity)));
@@ -211,6 +211,11 @@ public final class Node {
         var openedMember = opened.join();
         metrics.bind(openedMember);
         listeners.bindMember(openedMember);
+        // Until the member is ready its store may lag, which is better than no answer only if there is no leader.
+        listeners.openDns(
+                openedMember,
+                () -> readyMember() != null
+                        || (restart && !openedMember.status().hasLeader()));
         ApiServer clients;
         try {
             clients = listeners.prepareClients(openedMember);

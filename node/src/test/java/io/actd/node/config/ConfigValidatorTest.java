@@ -64,6 +64,11 @@ class ConfigValidatorTest {
                 "--listen-metrics-urls=https://127.0.0.1:1|client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url https://127.0.0.1:1",
                 "--listen-management-urls=https://127.0.0.1:1|--listen-management-urls https://127.0.0.1:1: TLS is not supported yet",
                 "--service-prefix=/services|--service-prefix must end with a slash (set to \"/services\")",
+                "--listen-dns-urls=http://127.0.0.1:53|--listen-dns-urls http://127.0.0.1:53: expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
+                "--listen-dns-urls=dns://host:53|--listen-dns-urls dns://host:53: expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
+                "--listen-dns-urls=dns://[::1]:53 --dns-domain=a..b|--dns-domain must be a domain name of at most 200 characters (set to \"a..b\")",
+                "--listen-dns-urls=udp://[::1]:53 --dns-ttl=1.5s|--dns-ttl must be whole seconds from 0s to 24h (set to 1.5s)",
+                "--listen-dns-urls=tcp://[::1]:53 --dns-coredns-prefix=/|--dns-coredns-prefix and --service-prefix must not overlap",
                 "--listen-management-urls=http://host:1|expected IP in URL for binding (http://host:1)",
                 // V15
                 "--advertise-client-urls=http://a:1 --listen-client-urls=http://127.0.0.1:1 --listen-client-http-urls=http://127.0.0.1:1|cannot bind both --listen-client-urls and --listen-client-http-urls on the same url http://127.0.0.1:1",

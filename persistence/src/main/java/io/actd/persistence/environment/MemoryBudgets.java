@@ -24,7 +24,8 @@ public final class MemoryBudgets {
     private static final long MIB = 1 << 20;
 
     /** These budgets cannot release memory on demand, so their limits do not shrink. */
-    private static final Set<Budget> FIXED = EnumSet.of(Budget.STATE, Budget.AUTH, Budget.TOKENS, Budget.CACHE);
+    private static final Set<Budget> FIXED =
+            EnumSet.of(Budget.STATE, Budget.AUTH, Budget.TOKENS, Budget.CACHE, Budget.DNS);
 
     /**
      * A category of memory use, with its percentage of the heap and its maximum in MiB. The names are metric labels.
@@ -54,6 +55,8 @@ public final class MemoryBudgets {
         WATCHERS(10, 1024),
         /** Recently written or read key-values, outside the heap. */
         CACHE(3, 64),
+        /** The records that the DNS server answers from. */
+        DNS(3, 256),
         /** Simple tokens of authenticated users. */
         TOKENS(1, 10),
         /** Users, roles, permissions and alarms. */

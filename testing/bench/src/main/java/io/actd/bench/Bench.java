@@ -97,6 +97,12 @@ public final class Bench implements Callable<Integer> {
             description = "measure instead what 50 Go clients notice of a rolling restart of three members (needs Go)")
     private boolean restart;
 
+    @Option(
+            names = "--dns",
+            description =
+                    "compare DNS queries per second with CoreDNS's etcd plugin instead (needs coredns and dnsperf)")
+    private boolean dns;
+
     private final PrintStream out = System.out;
 
     private enum Auth {
@@ -120,6 +126,7 @@ public final class Bench implements Callable<Integer> {
         int seconds = secondsOption.orElse(kubernetes ? 2 : 6);
         int warmUpSeconds = warmUpOption.orElse(kubernetes ? 5 : 20);
         var actdFlags = new ArrayList<>(flags);
+        if (dns) actdFlags.addAll(DnsBenchmark.ACTD_FLAGS);
         if (growth) actdFlags.add("--max-connections-per-address=0");
         ServerUnderTest.Starter startActd =
                 size -> ServerUnderTest.start("actd", actd, size, 23790, security(), actdFlags, workDir);
@@ -137,6 +144,10 @@ public final class Bench implements Callable<Integer> {
             if (kubernetes) {
                 var benchmark = new KubernetesBenchmark(workDir, warmUpSeconds, seconds, rounds);
                 report(benchmark, benchmark.compare(ours, theirs, only));
+                return 0;
+            }
+            if (dns) {
+                new DnsBenchmark(seconds, rounds, warmUpSeconds).compare(ours, theirs, out);
                 return 0;
             }
             if (auth != Auth.NONE) ours.enableAuth();

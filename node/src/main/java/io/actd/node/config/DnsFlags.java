@@ -1,0 +1,93 @@
+package io.actd.node.config;
+
+import io.actd.node.flag.BadValueException;
+import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.FlagValues;
+import io.actd.node.flag.Url;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of the DNS server.
+ *
+ * @param udp the addresses to listen on for UDP
+ * @param tcp the addresses to listen on for TCP
+ * @param domain the zone, without a final dot
+ * @param ttl whole seconds
+ * @param coreDnsPrefix the key prefix of records in CoreDNS's format, with a final slash; empty if none are served
+ */
+public record DnsFlags(
+        List<InetSocketAddress> udp,
+        List<InetSocketAddress> tcp,
+        String domain,
+        Duration ttl,
+        Optional<String> coreDnsPrefix) {
+    /** Leaves room for the longest SRV target, which adds 38 characters. */
+    private static final int MAX_DOMAIN_LENGTH = 200;
+
+    private static final Duration MAX_TTL = Duration.ofHours(24);
+
+    /** Returns empty unless {@code --listen-dns-urls} is set. */
+    static Optional<DnsFlags> of(FlagValues flags) throws ConfigException {
+        var urls = flags.list("listen-dns-urls");
+        if (urls.isEmpty()) return Optional.empty();
+        var udp = new ArrayList<InetSocketAddress>();
+        var tcp = new ArrayList<InetSocketAddress>();
+        for (var url : urls) {
+            var address = address(url);
+            if (!url.startsWith("tcp")) udp.add(address);
+            if (!url.startsWith("udp")) tcp.add(address);
+        }
+        return Optional.of(new DnsFlags(
+                udp.stream().distinct().toList(),
+                tcp.stream().distinct().toList(),
+                domain(flags),
+                ttl(flags),
+                coreDnsPrefix(flags)));
+    }
+
+    private static InetSocketAddress address(String text) throws ConfigException {
+        var invalid = new ConfigException(
+                "--listen-dns-urls " + text + ": expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT");
+        if (!text.matches("(dns|udp|tcp)://.*")) throw invalid;
+        try {
+            var url = Url.parse("http" + text.substring(3));
+            if (url.portNumber() == 0 || !(url.host().equals("localhost") || Hosts.isAddress(url.host())))
+                throw invalid;
+            return new InetSocketAddress(url.host(), url.portNumber());
+        } catch (BadValueException e) {
+            throw invalid;
+        }
+    }
+
+    private static String domain(FlagValues flags) throws ConfigException {
+        var domain = flags.text("dns-domain").replaceFirst("\\.$", "");
+        if (domain.length() > MAX_DOMAIN_LENGTH || !domain.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*")) {
+            throw new ConfigException("--dns-domain must be a domain name of at most " + MAX_DOMAIN_LENGTH
+                    + " characters (set to \"" + flags.text("dns-domain") + "\")");
+        }
+        return domain;
+    }
+
+    private static Duration ttl(FlagValues flags) throws ConfigException {
+        var ttl = flags.duration("dns-ttl");
+        if (ttl.isNegative() || ttl.toNanosPart() != 0 || ttl.compareTo(MAX_TTL) > 0) {
+            throw new ConfigException(
+                    "--dns-ttl must be whole seconds from 0s to 24h (set to " + flags.text("dns-ttl") + ")");
+        }
+        return ttl;
+    }
+
+    private static Optional<String> coreDnsPrefix(FlagValues flags) throws ConfigException {
+        // A Corefile names the path without the slash.
+        var prefix = flags.optional("dns-coredns-prefix").map(path -> path.endsWith("/") ? path : path + "/");
+        var services = flags.text("service-prefix");
+        if (prefix.isPresent() && (prefix.get().startsWith(services) || services.startsWith(prefix.get()))) {
+            throw new ConfigException("--dns-coredns-prefix and --service-prefix must not overlap");
+        }
+        return prefix;
+    }
+}

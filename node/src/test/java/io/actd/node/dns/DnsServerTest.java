@@ -1,0 +1,205 @@
+package io.actd.node.dns;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.actd.node.dns.DnsMember.answers;
+import static io.actd.node.dns.DnsMember.await;
+import static io.actd.node.dns.DnsMember.freeUrl;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.actd.node.dns.ZoneUpdater.Source;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Ports;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Type;
+
+/** One member, asked by dnsjava, by dig and through Unbound. */
+class DnsServerTest {
+    private static final int MANY = 100;
+
+    private static DnsMember member;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) {
+        var flags = MemberFlags.of("m1", dir, freeUrl(), freeUrl());
+        flags.put("dns-coredns-prefix", "/skydns");
+        member = new DnsMember(flags);
+        member.start().join();
+        for (int i = 0; i < MANY; i++) member.register("many", "10.1.0." + i + ":80");
+        member.register("prod/web", "10.0.0.7:80");
+        member.awaitAddresses("web.prod.actd.internal", "10.0.0.7");
+    }
+
+    @AfterAll
+    static void stop() {
+        member.close();
+    }
+
+    @Test
+    void revokedLease_removesItsInstance() {
+        member.apply(InternalRaftRequest.newBuilder()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600)));
+        member.put("/services/leased/a", "{\"Addr\":\"10.0.0.1:80\"}", 7);
+        member.awaitAddresses("leased.actd.internal", "10.0.0.1");
+
+        member.apply(InternalRaftRequest.newBuilder()
+                .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(7)));
+
+        await("NXDOMAIN", () -> member.query("leased.actd.internal", Type.A).getRcode() == Rcode.NXDOMAIN);
+    }
+
+    @Test
+    void keys_arePublishedOnlyUnderThePrefixes() {
+        member.put("secret/a", "{\"Addr\":\"10.0.0.1:80\"}", 0);
+        member.put("/services-secret/a", "{\"Addr\":\"10.0.0.1:80\"}", 0);
+        member.put("/health/status/down/10.0.0.3:80", "{\"status\":\"critical\"}", 0);
+        member.put("/skydns/internal/actd/db/a", "{\"host\":\"10.0.0.2\"}", 0);
+
+        member.awaitAddresses("db.actd.internal", "10.0.0.2");
+        await("NODATA", () -> member.query("down.actd.internal", Type.A).getRcode() == Rcode.NOERROR);
+        assertEquals(
+                Rcode.NXDOMAIN, member.query("secret.actd.internal", Type.A).getRcode());
+    }
+
+    @Test
+    void invalidValue_hidesOnlyItsOwnKeyAndIsCounted() throws IOException {
+        member.register("mixed", "10.0.0.1:80");
+        member.put("/services/mixed/10.0.0.1:80", "junk", 0);
+        member.register("mixed", "10.0.0.2:80");
+
+        member.awaitAddresses("mixed.actd.internal", "10.0.0.2");
+        try (var page = URI.create(member.clientUrl() + "/metrics").toURL().openStream()) {
+            var metrics = new String(page.readAllBytes(), UTF_8);
+            assertTrue(metrics.contains("actd_dns_skipped_keys_total{reason=\"invalid\"} 1\n"));
+            assertTrue(metrics.contains("actd_dns_responses_total{rcode=\"NOERROR\"}"));
+        }
+    }
+
+    @Test
+    void truncatedAnswer_isCompleteOverTcp() {
+        assertEquals(MANY, answers(member.query("many.actd.internal", Type.SRV)).size());
+    }
+
+    @Test
+    void keyBeyondTheMemoryBudget_isPublishedWhenThereIsRoom() {
+        for (int i = 0; i < 20; i++) member.put("/full/a/" + i, "{\"Addr\":\"10.0.0." + i + ":80\"}", 0);
+        member.put("/full/b/0", "{\"Addr\":\"10.0.1.0:80\"}", 0);
+        var parser = new RecordParser(Name.root, 0);
+        var memory = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 10_000).of(Budget.DNS);
+        var metrics = new CountingMetrics();
+        var source = new Source(copyFromUtf8("/full/"), (path, kv) -> parser.instance(path, kv.getValue()));
+        var updater =
+                new ZoneUpdater(member.api(), List.of(source), () -> new Zone(Name.root, List.of()), memory, metrics);
+        try {
+            updater.start();
+            assertTrue(memory.usedBytes() > 5000 && memory.usedBytes() <= 10_000);
+            assertTrue(metrics.counts.contains("memory") && !exists(updater, "b."));
+
+            member.deletePrefix("/full/a/");
+
+            await("b is published", () -> exists(updater, "b."));
+        } finally {
+            updater.stop();
+        }
+    }
+
+    private static boolean exists(ZoneUpdater updater, String name) {
+        return Objects.requireNonNull(updater.zone()).find(Name.fromConstantString(name)) != null;
+    }
+
+    @Test
+    void dig_readsTheAnswers() throws IOException {
+        assertDigResolves(member.address.getPort());
+        assertTrue(dig(member.address.getPort(), "example.com").contains("status: REFUSED"));
+    }
+
+    /** With strict QNAME minimisation, Unbound gives up at an NXDOMAIN for {@code prod} or {@code _tcp}. */
+    @Test
+    void unbound_resolvesThroughTheMember(@TempDir Path dir) throws IOException {
+        for (var kind : List.of("forward", "stub")) {
+            int port = Ports.free();
+            var config =
+                    Files.writeString(dir.resolve(kind + ".conf"), """
+                    server:
+                      interface: 127.0.0.1
+                      port: %1$d
+                      username: ""
+                      chroot: ""
+                      directory: ""
+                      pidfile: ""
+                      use-syslog: no
+                      module-config: iterator
+                      do-not-query-localhost: no
+                      qname-minimisation-strict: yes
+                      use-caps-for-id: yes
+                    %2$s-zone:
+                      name: actd.internal
+                      %2$s-addr: 127.0.0.1@%3$d
+                    """.formatted(port, kind, member.address.getPort()));
+            var command = List.of(program("unbound"), "-d", "-c", config.toString());
+            try (var unbound = new ExternalMember(command, Map.of(), dir.resolve(kind + ".log"))) {
+                await("Unbound starts", () -> unbound.log()
+                        .find(line -> line.contains("start of service"))
+                        .isPresent());
+                assertDigResolves(port);
+            }
+        }
+    }
+
+    private static void assertDigResolves(int port) throws IOException {
+        assertEquals("10.0.0.7\n", dig(port, "+short", "web.prod.actd.internal"));
+        assertEquals(
+                "10 1 80 0a000007.addr.actd.internal.\n", dig(port, "+short", "_web._tcp.prod.actd.internal", "SRV"));
+        assertEquals("10.0.0.7\n", dig(port, "+short", "+tcp", "0a000007.addr.actd.internal"));
+        assertEquals(
+                MANY,
+                dig(port, "+short", "many.actd.internal")
+                        .lines()
+                        .filter(line -> line.startsWith("10.1."))
+                        .count());
+        assertTrue(dig(port, "web.prod.actd.internal", "AAAA").contains("status: NOERROR"));
+        assertTrue(dig(port, "unknown.actd.internal").contains("status: NXDOMAIN"));
+    }
+
+    private static String dig(int port, String... arguments) throws IOException {
+        var command = new ArrayList<>(List.of(program("dig"), "@127.0.0.1", "-p", Integer.toString(port)));
+        command.addAll(List.of(arguments));
+        try (var output =
+                new ProcessBuilder(command).redirectErrorStream(true).start().getInputStream()) {
+            return new String(output.readAllBytes(), UTF_8);
+        }
+    }
+
+    private static String program(String name) {
+        return Pattern.compile(File.pathSeparator)
+                .splitAsStream(System.getenv("PATH") + File.pathSeparator + "/usr/sbin")
+                .map(dir -> Path.of(dir, name))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
+                .findFirst()
+                .orElseGet(() -> abort(name + " is not installed"));
+    }
+}
