@@ -81,8 +81,8 @@ final class ActiveCalls {
             Function<A, R> result,
             Idempotency effect,
             Duration timeout,
-            Metadata headers) {
-        var call = new Call<>(this, method, request, result, effect, timeout, headers);
+            Metadata extensionHeaders) {
+        var call = new Call<>(this, method, request, result, effect, timeout, extensionHeaders);
         running.add(call);
         if (closed) {
             remove(call);

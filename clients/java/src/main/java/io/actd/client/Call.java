@@ -38,7 +38,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     enum Idempotency {
         /** The request changes nothing. */
         READ_ONLY,
-        /** Changes nothing, and asks whether the cluster supports request IDs. Interceptors do not see it. */
+        /** Changes nothing, and asks whether the cluster has actd's extensions. Interceptors do not see it. */
         REQUEST_ID_PROBE,
         /** A second execution is harmless. */
         IDEMPOTENT,
@@ -59,7 +59,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
     private final Q request;
-    private final Metadata requestHeaders;
+    /** Metadata that changes what a write does. etcd would ignore it, so it is sent only to a cluster that supports it. */
+    private final Metadata extensionHeaders;
+
     private final Function<A, R> result;
     private final Idempotency idempotency;
     private final Interception interception;
@@ -90,11 +92,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             Function<A, R> result,
             Idempotency idempotency,
             Duration timeout,
-            Metadata requestHeaders) {
+            Metadata extensionHeaders) {
         this.calls = calls;
         this.method = method;
         this.request = request;
-        this.requestHeaders = requestHeaders;
+        this.extensionHeaders = extensionHeaders;
         this.result = result;
         this.idempotency = idempotency;
         this.interception = new Interception(
@@ -125,29 +127,49 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     void start() {
         // Executing a grant twice is harmless, but leaves an unused lease.
-        boolean wantsId = idempotency == Idempotency.AT_MOST_ONCE || method == LeaseGrpc.getLeaseGrantMethod();
-        if (wantsId && RequestIds.appliesTo(method)) startWithId();
+        boolean wantsId = (idempotency == Idempotency.AT_MOST_ONCE || method == LeaseGrpc.getLeaseGrantMethod())
+                && RequestIds.appliesTo(method);
+        if (wantsId || !extensionHeaders.keys().isEmpty()) startAfterProbe(wantsId);
         else tryNextEndpoint();
     }
 
-    private void startWithId() {
+    private void startAfterProbe(boolean wantsId) {
         var ids = calls.requestIds();
+        boolean needsSupport = !extensionHeaders.keys().isEmpty();
         synchronized (this) {
             if (finished || isDone()) return;
             awaitingProbe = true;
         }
-        ids.whenKnown(() -> {
-            if (!ids.isKnown()) {
-                startWithId();
-                return;
+        ids.whenKnown(needsSupport, () -> {
+            var unsupported = needsSupport ? ids.whyUnsupported() : null;
+            if (!ids.isKnown() || unsupported instanceof StoreUnavailableException) {
+                startAfterProbe(wantsId);
+            } else if (unsupported != null) {
+                // A new cluster is not capable until its leader knows the versions of all members.
+                boolean mayChange = EtcdError.NOT_CAPABLE.text().equals(unsupported.getMessage());
+                if (mayChange && deadline - System.nanoTime() > 2 * (INITIAL_BACKOFF_NANOS << MAX_BACKOFF_SHIFT))
+                    backOff();
+                else fail(unsupported);
+            } else {
+                var id = wantsId ? ids.next() : null;
+                synchronized (this) {
+                    awaitingProbe = false;
+                    requestId = id;
+                }
+                tryNextEndpoint();
             }
-            var id = ids.next();
-            synchronized (this) {
-                awaitingProbe = false;
-                requestId = id;
-            }
-            tryNextEndpoint();
         });
+    }
+
+    /** Whether an attempt has been executed, or may still be, without this call knowing the result. */
+    private synchronized boolean isInDoubt() {
+        return mayBeExecuted || !running.isEmpty();
+    }
+
+    private synchronized void backOff() {
+        backingOff = true;
+        resumeAt = System.nanoTime() + (INITIAL_BACKOFF_NANOS << Math.min(rounds++, MAX_BACKOFF_SHIFT));
+        scheduleTickBy(resumeAt);
     }
 
     private synchronized boolean isRepeatable() {
@@ -162,9 +184,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             if (endpoint == null) {
                 if (!running.isEmpty()) return;
                 tried.clear();
-                backingOff = true;
-                resumeAt = System.nanoTime() + (INITIAL_BACKOFF_NANOS << Math.min(rounds++, MAX_BACKOFF_SHIFT));
-                scheduleTickBy(resumeAt);
+                backOff();
                 return;
             }
             tried.add(endpoint);
@@ -181,18 +201,23 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 if (failure == null) startAttempt(endpoint, text);
                 else
                     onLoginFailed(
+                            endpoint,
                             failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure);
             });
         }
     }
 
-    private void onLoginFailed(Throwable failure) {
-        boolean unknown;
+    private void onLoginFailed(Endpoint endpoint, Throwable failure) {
         synchronized (this) {
-            unknown = requestId != null && (mayBeExecuted || !running.isEmpty());
+            // The error would claim that nothing was written.
+            if (requestId != null && isInDoubt()) {
+                failures.put(endpoint.url, endpoint.url + ": login failed: " + failure.getMessage());
+                tried.remove(endpoint);
+                backOff();
+                return;
+            }
         }
-        // The error would claim that nothing was written. The call ends at its deadline, unless an attempt succeeds.
-        if (!unknown) fail(failure);
+        fail(failure);
     }
 
     private void startAttempt(Endpoint endpoint, String token) {
@@ -200,7 +225,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         synchronized (this) {
             if (finished || isDone()) return;
             // A hedge may have been on its way here while the request lost its ID.
-            if (!isRepeatable() && (mayBeExecuted || !running.isEmpty())) return;
+            if (!isRepeatable() && isInDoubt()) return;
             running.add(attempt);
             attempt.sentId = idempotency == Idempotency.REQUEST_ID_PROBE ? "probe" : requestId;
             scheduleTickBy(attempt.hedgeAtNanos);
@@ -252,10 +277,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     void tick(long now) {
         if (now - nextTickNanos < 0) return;
         boolean resume = false;
+        boolean started;
         boolean timedOut = false;
         var overdue = new ArrayList<Attempt>(0);
         synchronized (this) {
             if (finished) return;
+            started = !awaitingProbe;
             if (now - deadline >= 0) {
                 finished = true;
                 timedOut = running.isEmpty();
@@ -272,7 +299,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             }
         }
         if (timedOut) failWithTimeout();
-        else if (resume) tryNextEndpoint();
+        else if (resume && started) tryNextEndpoint();
+        else if (resume) start();
         for (var attempt : overdue) {
             if (now - deadline >= 0) attempt.cancel();
             else onOverdue(attempt);
@@ -315,9 +343,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private synchronized Action onRejectedWithId(Status status) {
         String error = ErrorClassifier.text(status);
         boolean wrongTime = calls.requestIds().adjustClock(error);
-        if (mayBeExecuted || !running.isEmpty()) {
+        if (isInDoubt()) {
             // Another attempt may have been applied, and only the result that the store has kept for the ID can tell.
-            return wrongTime || ErrorClassifier.precedesExecution(status) ? Action.FAIL_OVER : Action.REJECTED;
+            if (running.isEmpty() && error.startsWith(EtcdError.REQUEST_ID_TOO_OLD.text())) return Action.RESULT_LOST;
+            return ErrorClassifier.holdsForAllAttempts(status) ? Action.REJECTED : Action.FAIL_OVER;
         }
         if (!wrongTime && !error.equals(EtcdError.NOT_CAPABLE.text())) return Action.REJECTED;
         // Nothing was applied, so the request can start again with another ID, or without one.
@@ -332,7 +361,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         synchronized (this) {
             running.remove(attempt);
             last = running.isEmpty();
-            if (action == Action.OUTCOME_UNKNOWN) mayBeExecuted = true;
+            if (action == Action.OUTCOME_UNKNOWN || action == Action.RESULT_LOST) mayBeExecuted = true;
             // An attempt that the deadline cut short knows less than the one before it.
             if (attempt.abandoned && !attempt.sent) failures.putIfAbsent(attempt.endpoint.url, attempt.reason(status));
             else failures.put(attempt.endpoint.url, attempt.reason(status));
@@ -351,6 +380,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         }
         switch (action) {
             case REJECTED -> fail(ErrorClassifier.toException(status));
+            case RESULT_LOST ->
+                fail(new OutcomeUnknownException(
+                        ErrorClassifier.text(status), status.getCode().name()));
             case LOGIN -> {
                 calls.authToken().invalidate(attempt.token);
                 tryNextEndpoint();
@@ -406,7 +438,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             boolean started = false;
             try {
                 var headers = headers(token, ProtoConverter.needsLeader(request));
-                headers.merge(requestHeaders);
+                headers.merge(extensionHeaders);
                 interception.addHeadersTo(headers);
                 var id = sentId;
                 if (id != null) headers.put(REQUEST_ID, id);
@@ -450,6 +482,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             if (status.isOk() && response != null) {
                 synchronized (Call.this) {
                     running.remove(this);
+                    mayBeExecuted = true; // a hedge may be rejected before the call completes
                 }
                 succeed(response);
             } else {

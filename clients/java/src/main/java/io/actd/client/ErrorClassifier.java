@@ -14,6 +14,8 @@ final class ErrorClassifier {
         LOGIN,
         /** The store may have executed the request. */
         OUTCOME_UNKNOWN,
+        /** The store may have executed the request, and no retry can get the result. */
+        RESULT_LOST,
         /** The store rejected the request: the caller gets the error. */
         REJECTED
     }
@@ -34,8 +36,18 @@ final class ErrorClassifier {
             "etcdserver: revision of auth store is old",
             "etcdserver: user name is empty");
 
-    private static final Set<String> NOT_EXECUTED_ERRORS =
-            Set.of(EtcdError.NO_SPACE.text(), EtcdError.CORRUPT.text(), EtcdError.NOT_CAPABLE.text());
+    /** Rejections that precede the lookup of the request ID, and that depend on the member or on the moment. */
+    private static final Set<String> NOT_EXECUTED_ERRORS = Set.of(
+            EtcdError.NO_SPACE.text(),
+            EtcdError.CORRUPT.text(),
+            EtcdError.NOT_CAPABLE.text(),
+            EtcdError.REQUEST_TOO_LARGE.text(),
+            EtcdError.TOO_MANY_OPS.text(),
+            EtcdError.REQUEST_ID_TOO_OLD.text(),
+            EtcdError.REQUEST_ID_IN_FUTURE.text());
+
+    /** In the status that gRPC makes of an RST_STREAM or a GOAWAY, which has no cause. */
+    private static final String HTTP2_ERROR = "HTTP/2 error code";
 
     private static final String RESPONSE_DROPPED =
             "etcdserver: the write was applied, but its response could not be sent";
@@ -46,8 +58,10 @@ final class ErrorClassifier {
         String text = stripGoPrefix(text(status));
         if (NOT_PROPOSED_ERRORS.contains(text)) return Action.FAIL_OVER;
         if (TOKEN_ERRORS.contains(text)) return Action.LOGIN;
-        if (text.equals(RESPONSE_DROPPED) || text.startsWith(EtcdError.RESULT_UNAVAILABLE.text()))
-            return Action.OUTCOME_UNKNOWN; // a plain StoreException would imply that nothing was written
+        // In these cases a plain StoreException would imply that nothing was written.
+        if (text.startsWith(EtcdError.RESULT_UNAVAILABLE.text())) return Action.RESULT_LOST;
+        if (text.equals(RESPONSE_DROPPED)) return Action.OUTCOME_UNKNOWN;
+        if (isTransportFailure(status)) return Action.OUTCOME_UNKNOWN;
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Action.OUTCOME_UNKNOWN;
             case UNKNOWN -> status.getDescription() == null ? Action.OUTCOME_UNKNOWN : Action.REJECTED;
@@ -55,9 +69,24 @@ final class ErrorClassifier {
         };
     }
 
-    /** Whether a rejection comes before the store looks at the request ID, and so says nothing about other attempts. */
-    static boolean precedesExecution(Status status) {
-        return toException(status) instanceof AccessDeniedException || NOT_EXECUTED_ERRORS.contains(text(status));
+    /** Whether the status was made by gRPC in this process, and not sent by the store. */
+    private static boolean isTransportFailure(Status status) {
+        return status.getCause() != null
+                || (!isStoreError(status) && text(status).contains(HTTP2_ERROR));
+    }
+
+    private static boolean isStoreError(Status status) {
+        return text(status).startsWith("etcdserver:") || text(status).startsWith("actd:");
+    }
+
+    /**
+     * Whether a rejection holds for every attempt with the same request ID: it is the result that the store has kept for
+     * the ID, or the request is invalid on any member.
+     */
+    static boolean holdsForAllAttempts(Status status) {
+        return isStoreError(status)
+                && !(toException(status) instanceof AccessDeniedException)
+                && NOT_EXECUTED_ERRORS.stream().noneMatch(text(status)::startsWith);
     }
 
     /** Extracts the bare error text: etcd formats a watch's cancel reason as a Go gRPC error. */

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the request IDs of one client, if the cluster supports them. Thread-safe.
+ * Creates the request IDs of one client, if the cluster supports them. Such a cluster also supports a TTL and a
+ * sequential key in a put. Thread-safe.
  *
  * <p>The first write waits for a Status call that finds this out. Asking after a lost response would be too late: a
  * member may have ignored the ID and then have been upgraded. Later calls refresh the answer in the background.
@@ -36,6 +37,7 @@ final class RequestIds {
     private boolean asking;
     private boolean known;
     private boolean supported;
+    private @Nullable Throwable lastFailure;
     private long refreshNanos = MIN_REFRESH_NANOS;
     private long refreshAtNanos = System.nanoTime();
 
@@ -52,14 +54,18 @@ final class RequestIds {
                 || method == ExtensionGrpc.getUndoMethod();
     }
 
-    /** Runs {@code write} as soon as it is known whether the cluster supports IDs, or the attempt to find out has failed. */
-    void whenKnown(Runnable write) {
+    /**
+     * Runs {@code write} as soon as it is known whether the cluster supports IDs, or the attempt to find out has failed.
+     *
+     * @param needsSupport whether the write fails without support, and so must not rely on an old "no"
+     */
+    void whenKnown(boolean needsSupport, Runnable write) {
         boolean ready;
         boolean ask;
         synchronized (this) {
-            ready = known;
+            ready = needsSupport ? supported : known;
             if (!ready) waiting.add(write);
-            ask = !asking && (!known || System.nanoTime() - refreshAtNanos >= 0);
+            ask = !asking && (!ready || System.nanoTime() - refreshAtNanos >= 0);
             asking |= ask;
         }
         if (ready) write.run();
@@ -77,6 +83,7 @@ final class RequestIds {
             asking = false;
             known |= !(failure instanceof StoreUnavailableException);
             if (answer != null) supported = answer;
+            lastFailure = failure;
             // The answer may have come from a member that lags behind, so the first refreshes come soon.
             refreshAtNanos = System.nanoTime() + (supported ? MAX_REFRESH_NANOS : refreshNanos);
             refreshNanos = Math.min(2 * refreshNanos, MAX_REFRESH_NANOS);
@@ -88,6 +95,16 @@ final class RequestIds {
 
     synchronized boolean isKnown() {
         return known;
+    }
+
+    /** Returns the error for a put with a TTL or a sequential key, or null if the cluster supports them. */
+    synchronized @Nullable Throwable whyUnsupported() {
+        if (supported) return null;
+        // actd answers the question for every user, but some versions of etcd only for root.
+        boolean refused = lastFailure instanceof StoreException e && e.status().equals("PERMISSION_DENIED");
+        if (lastFailure != null && !refused) return lastFailure;
+        return new StoreException(
+                "the server does not support a TTL or a sequential key in a put: they need actd", "UNIMPLEMENTED");
     }
 
     /** Says why the cluster has not answered, for a write that timed out while it was waiting. */

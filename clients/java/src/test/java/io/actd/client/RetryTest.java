@@ -1,0 +1,170 @@
+package io.actd.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.actd.client.ErrorClassifier.Action;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.api.StatusResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCalls;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Uses a scripted server, because a real cluster cannot be made to fail each attempt of a write in a chosen way. */
+@Timeout(60)
+class RetryTest {
+    private static final long REVISION = 7;
+    private static final Status LOST = status(EtcdError.TIMEOUT);
+
+    private final Queue<Status> putErrors = new ConcurrentLinkedQueue<>();
+    private final Queue<Status> loginErrors = new ConcurrentLinkedQueue<>();
+    private final Queue<Status> probeErrors = new ConcurrentLinkedQueue<>();
+    private volatile CompletableFuture<?> mayRespond = CompletableFuture.completedFuture(null);
+    private Server server;
+    private Store client;
+
+    private static Status status(EtcdError error) {
+        return Status.fromCodeValue(error.code()).withDescription(error.text());
+    }
+
+    /** A method that fails with each of the errors in turn, and then succeeds. */
+    private <Q, A> ServerServiceDefinition scripted(MethodDescriptor<Q, A> method, Queue<Status> errors, A success) {
+        return ServerServiceDefinition.builder(method.getServiceName())
+                .addMethod(
+                        method,
+                        ServerCalls.asyncUnaryCall((request, response) -> mayRespond.thenRun(() -> {
+                            var error = errors.poll();
+                            if (error != null) {
+                                response.onError(error.asException());
+                            } else {
+                                response.onNext(success);
+                                response.onCompleted();
+                            }
+                        })))
+                .build();
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        var put = PutResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(REVISION));
+        var login = AuthenticateResponse.newBuilder().setToken("token");
+        var status = StatusResponse.newBuilder().setStorageVersion(RequestId.SUPPORTED_SUFFIX);
+        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(scripted(KVGrpc.getPutMethod(), putErrors, put.build()))
+                .addService(scripted(AuthGrpc.getAuthenticateMethod(), loginErrors, login.build()))
+                .addService(scripted(MaintenanceGrpc.getStatusMethod(), probeErrors, status.build()))
+                .build()
+                .start();
+        client = Store.connect(Settings.of("http://127.0.0.1:" + server.getPort())
+                .withLogin("user", "password")
+                .withTimeout(Duration.ofSeconds(20)));
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        server.shutdownNow();
+    }
+
+    @Test
+    void transportFailure_leavesOutcomeUnknown() {
+        var closed = Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
+        var reset = Status.RESOURCE_EXHAUSTED.withDescription(
+                "RST_STREAM closed stream. HTTP/2 error code: ENHANCE_YOUR_CALM (Bandwidth exhausted)");
+        assertEquals(Action.OUTCOME_UNKNOWN, ErrorClassifier.classify(closed));
+        assertEquals(Action.OUTCOME_UNKNOWN, ErrorClassifier.classify(reset));
+    }
+
+    @Test
+    void rejectionByOneMemberAfterLostResponse_isRetried() {
+        Collections.addAll(
+                putErrors,
+                LOST,
+                status(EtcdError.REQUEST_TOO_LARGE),
+                status(EtcdError.TOO_MANY_OPS),
+                Status.RESOURCE_EXHAUSTED.withDescription("grpc: received message larger than max"));
+        assertEquals(REVISION, client.put("a", ""));
+    }
+
+    @Test
+    void rejectionOfOnlyAttempt_isDefinite() {
+        putErrors.add(status(EtcdError.REQUEST_TOO_LARGE));
+        var failure = assertThrows(StoreException.class, () -> client.put("a", ""));
+        assertEquals(StoreException.class, failure.getClass());
+    }
+
+    @Test
+    void keptErrorAfterLostResponse_isDefinite() {
+        Collections.addAll(putErrors, LOST, status(EtcdError.LEASE_NOT_FOUND));
+        assertThrows(LeaseNotFoundException.class, () -> client.put("a", ""));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESULT_UNAVAILABLE", "REQUEST_ID_TOO_OLD"})
+    void resultNoLongerKept_failsWithoutAnotherAttempt(EtcdError error) {
+        var rejection = status(error).augmentDescription(RequestId.CLUSTER_TIME + System.currentTimeMillis());
+        Collections.addAll(putErrors, LOST, rejection);
+        var failure = assertThrows(OutcomeUnknownException.class, () -> client.put("a", ""));
+        assertEquals(rejection.getDescription(), failure.getMessage());
+    }
+
+    @Test
+    void loginFailsAfterLostResponse_isRetried() {
+        client.put("logs in", "");
+        Collections.addAll(putErrors, LOST, status(EtcdError.INVALID_AUTH_TOKEN));
+        loginErrors.add(status(EtcdError.AUTH_FAILED));
+        assertEquals(REVISION, client.put("a", ""));
+        assertEquals(List.of(), List.copyOf(loginErrors));
+    }
+
+    @Test
+    void putWithTtlBeforeClusterIsCapable_asksAgain() {
+        var put = Op.put("a", "").withTtl(Duration.ofMinutes(1));
+        probeErrors.addAll(Collections.nCopies(3, status(EtcdError.NOT_CAPABLE)));
+        assertEquals(REVISION, client.put(put).revision());
+        assertEquals(List.of(), List.copyOf(probeErrors));
+    }
+
+    @Test
+    void putWithTtlAwaitsProbe_isInterceptedOnCallingThreadAndCanBeCancelled() {
+        mayRespond = new CompletableFuture<>();
+        var caller = Thread.currentThread();
+        var events = new CopyOnWriteArrayList<String>();
+        CallInterceptor interceptor = (method, headers) -> {
+            if (!method.endsWith("/Put")) return (status, elapsed) -> {};
+            events.add(Thread.currentThread().getName());
+            return (status, elapsed) -> events.add(status);
+        };
+        try (var traced = Store.connect(client.settings().withInterceptor(interceptor))) {
+            caller.interrupt();
+            assertThrows(StoreException.class, () -> traced.put(Op.put("a", "").withTtl(Duration.ofMinutes(1))));
+            Thread.interrupted();
+            assertEquals(List.of(caller.getName(), "CANCELLED"), events);
+        }
+    }
+}
