@@ -295,6 +295,7 @@ abstract class Exchange {
             release.run();
             responded = true;
             closeIfDone();
+            body.discardIfIgnored(); // last, so that the stream is not reset: some clients would drop the response
         });
         connection.flushSoon();
     }

@@ -26,6 +26,9 @@ final class RequestBody {
     private boolean complete;
     private boolean discarding;
 
+    /** Whether the handler has run the {@link #source}. The only field that the handler's thread uses. */
+    private volatile boolean materialized;
+
     /** Not null while the handler waits for bytes. */
     private @Nullable CompletableFuture<Optional<ByteString>> demand;
 
@@ -69,7 +72,11 @@ final class RequestBody {
 
     /** Reads only on demand, so no stream buffer holds bytes that are not counted. */
     Source<ByteString, NotUsed> source() {
-        return PullSource.of(() -> CompletableFuture.completedFuture(this), RequestBody::read, RequestBody::cancel);
+        return PullSource.of(() -> CompletableFuture.completedFuture(this), RequestBody::read, RequestBody::cancel)
+                .mapMaterializedValue(notUsed -> {
+                    materialized = true;
+                    return notUsed;
+                });
     }
 
     private CompletionStage<Optional<ByteString>> read() {
@@ -101,6 +108,11 @@ final class RequestBody {
         unread.clear();
         if (!bytes.isEmpty()) exchange.onConsumed(bytes.length());
         return bytes;
+    }
+
+    /** Without a reader, the client would wait for flow control forever. */
+    void discardIfIgnored() {
+        if (!complete && !materialized) discard();
     }
 
     /** Drops the bytes that have arrived and those that will. */

@@ -11,12 +11,17 @@ import ch.qos.logback.core.AppenderBase;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.TrafficType;
 import io.actd.grpc.limit.ClientLimits;
+import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.recorded.Certificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
+import java.net.URI;
 import java.net.UnixDomainSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
@@ -26,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +74,25 @@ class ClientPortTest {
         assertTrue(get(new Socket("127.0.0.1", port)).contains("etcdserver"));
         assertTrue(get(certificates.client("").getSocketFactory().createSocket("127.0.0.1", port))
                 .contains("etcdserver"));
+    }
+
+    @Test
+    void http2RequestRejectedBeforeItsBodyIsRead_uploadCompletes() throws Exception {
+        int port = member.api()
+                .bind(new ListenEndpoint(ANY_PORT, false, certificates.server(false)), TrafficType.ALL)
+                .port();
+        var put = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + PlainApi.PATH + "a?unknown=1"))
+                .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[1 << 20]))
+                .build();
+        var http = HttpClient.newBuilder().sslContext(certificates.client("")).build();
+        try {
+            var response =
+                    http.sendAsync(put, HttpResponse.BodyHandlers.ofString()).get(15, TimeUnit.SECONDS);
+            assertEquals(HttpClient.Version.HTTP_2, response.version());
+            assertEquals(400, response.statusCode(), response.body());
+        } finally {
+            http.shutdownNow();
+        }
     }
 
     @Test
