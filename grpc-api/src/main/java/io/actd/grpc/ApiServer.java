@@ -19,10 +19,12 @@ import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.service.AuthService;
 import io.actd.grpc.service.ClusterService;
+import io.actd.grpc.service.ClusterStatusReporter;
 import io.actd.grpc.service.ExtensionService;
 import io.actd.grpc.service.HealthService;
 import io.actd.grpc.service.KvService;
 import io.actd.grpc.service.LeaseService;
+import io.actd.grpc.service.LocalReads;
 import io.actd.grpc.service.MaintenanceService;
 import io.actd.grpc.service.Proposer;
 import io.actd.grpc.service.TimeTravel;
@@ -138,7 +140,10 @@ public final class ApiServer {
         table.add(
                 Extension.description,
                 new ExtensionService(
-                        new UsageCalls(member, proposer, access), new TimeTravel(member, proposer, access)));
+                        new UsageCalls(member, proposer, access),
+                        new TimeTravel(member, proposer, access),
+                        new LocalReads(member, member, access),
+                        new ClusterStatusReporter(member, member, config, metrics)));
         table.add(Health.description, health);
         return table;
     }

@@ -15,6 +15,7 @@ import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.extension.MemberStatus;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -114,6 +115,11 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public MemoryBudgets memory() {
         return member.memory();
+    }
+
+    @Override
+    public CompletionStage<MemberStatus> statusOf(long id) {
+        return member.statusOf(id);
     }
 
     @Override

@@ -27,6 +27,8 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.UndoRequest;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -61,7 +63,7 @@ class RequestIdsTest {
         return System.currentTimeMillis() + "-" + server.member().nextRequestId();
     }
 
-    private static Channel with(Channel channel, String name, String value) {
+    static Channel with(Channel channel, String name, String value) {
         var metadata = new Metadata();
         metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
@@ -110,6 +112,22 @@ class RequestIdsTest {
         assertEquals(
                 "INVALID_ARGUMENT " + EtcdError.REQUEST_ID_REUSED.text(),
                 errorOf(() -> put(with(sequential, "actd-ttl", "700"))));
+    }
+
+    @Test
+    void undoRetried_returnsTheFirstResultAndKeepsLaterWrites() {
+        var calls = new TestCalls(server);
+        var undo = UndoRequest.newBuilder()
+                .setKey(bytes("undone"))
+                .setToRevision(calls.put("undone", "1").getHeader().getRevision())
+                .setUnchangedSince(calls.put("undone", "2").getHeader().getRevision())
+                .build();
+        var undoing = ExtensionGrpc.newBlockingStub(withId(newId()));
+        var first = undoing.undo(undo);
+        assertEquals(1, first.getUpdated());
+        calls.put("undone", "3");
+        assertEquals(first, undoing.undo(undo));
+        assertEquals(bytes("3"), calls.get("undone").getKvs(0).getValue());
     }
 
     @Test
@@ -169,7 +187,7 @@ class RequestIdsTest {
         }
     }
 
-    private static Channel login(Channel channel, String user) {
+    static Channel login(Channel channel, String user) {
         var request = AuthenticateRequest.newBuilder().setName(user).setPassword("pw");
         return with(
                 channel,

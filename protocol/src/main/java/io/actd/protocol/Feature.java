@@ -22,7 +22,7 @@ public enum Feature {
     PROPOSALS_REPEATED("0.1.0"),
     /** An expiry or a checkpoint identifies its grant, so it does not affect a later lease with the same ID. */
     LEASE_GRANT_IDS("0.1.0"),
-    /** Commands carry their time. Request IDs, prefix quotas, undo, and puts with a TTL or a sequential key. */
+    /** Commands carry their time. Request IDs, prefix quotas, undo, status queries between members, and puts with a TTL or a sequential key. */
     EXTENSIONS("0.1.0");
 
     private final String since;

@@ -15,6 +15,9 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     /** The release of etcd whose API this build serves. */
     public static final String ETCD = "3.7.1";
 
+    /** The release of actd. */
+    public static final String ACTD = "0.1.0";
+
     /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
 

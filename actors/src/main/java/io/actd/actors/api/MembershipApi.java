@@ -1,5 +1,8 @@
 package io.actd.actors.api;
 
+import io.actd.protocol.extension.MemberStatus;
+import java.util.concurrent.CompletionStage;
+
 /** Changes the cluster's membership and its leader, and reports which peers are connected. Thread-safe. */
 public interface MembershipApi {
     /**
@@ -17,4 +20,10 @@ public interface MembershipApi {
 
     /** The peers that are connected to this member. */
     PeerConnections connections();
+
+    /**
+     * Asks a member, which may be this one, for its version and applied index. The stage never fails. If the member is not
+     * connected or does not respond within half a second, the result has only {@code reachable}. It never has {@code member}.
+     */
+    CompletionStage<MemberStatus> statusOf(long memberId);
 }

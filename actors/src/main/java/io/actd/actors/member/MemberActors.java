@@ -107,13 +107,14 @@ final class MemberActors {
         this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
         this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", WalReader.dispatcher());
         var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies(listener)), "raft-node", Props.empty());
-        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder));
+        var statuses = new StatusExchange(facade, peers, context.getSystem());
+        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses));
         this.corruptionChecker = context.spawn(
                 Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
                 "corruption-checker",
                 CorruptionChecker.dispatcher());
-        routes.attach(
-                new PeerMessageRouter.ActorRefs(raftNode, forwarder, receiver, corruptionChecker, peerList::introduce));
+        routes.attach(new PeerMessageRouter.ActorRefs(
+                raftNode, forwarder, receiver, corruptionChecker, statuses, peerList::introduce));
         var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk());
         context.spawn(
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),

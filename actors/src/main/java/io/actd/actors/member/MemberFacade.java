@@ -24,6 +24,7 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.extension.MemberStatus;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,8 @@ final class MemberFacade implements MemberApi {
             ActorRef<WatchHub.Command> watchHub,
             ActorRef<Lessor.Command> lessor,
             ActorRef<StoreFlusher.Command> flusher,
-            ActorRef<LeaderForwarder.Command> forwarder) {}
+            ActorRef<LeaderForwarder.Command> forwarder,
+            StatusExchange statuses) {}
 
     private final long memberId;
     private final long clusterId;
@@ -287,6 +289,11 @@ final class MemberFacade implements MemberApi {
     @Override
     public RaftStatus status() {
         return status;
+    }
+
+    @Override
+    public CompletionStage<MemberStatus> statusOf(long id) {
+        return actors().statuses().statusOf(id);
     }
 
     @Override

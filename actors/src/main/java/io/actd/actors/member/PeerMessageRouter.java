@@ -29,6 +29,7 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<LeaderForwarder.Command> forwarder,
             ActorRef<SnapshotReceiver.Command> receiver,
             ActorRef<CorruptionChecker.Command> corruption,
+            StatusExchange statuses,
             Consumer<PeerAddress> introductions) {}
 
     private final PeerConnections connections;
@@ -66,6 +67,8 @@ final class PeerMessageRouter implements PeerListener {
                 if (!alive.peerUrls().isEmpty())
                     to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
             }
+            case PeerMessage.StatusRequest request -> to.statuses().onRequest(request);
+            case PeerMessage.StatusResponse response -> to.statuses().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));

@@ -59,6 +59,9 @@ final class MessageCodec {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
                 if (m.version() != null) alive.setVersion(m.version().toString());
             }
+            case PeerMessage.StatusRequest m -> out.setStatusRequest(EMPTY);
+            case PeerMessage.StatusResponse m ->
+                out.getStatusResponseBuilder().setVersion(m.version()).setAppliedIndex(m.appliedIndex());
             case PeerMessage.Leaving m -> out.setLeaving(EMPTY);
             case PeerMessage.HashRequest m ->
                 out.setHashRequest(PeerProto.HashRequest.newBuilder()
@@ -216,6 +219,11 @@ final class MessageCodec {
                 var m = in.getAlive();
                 var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
                 yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList());
+            }
+            case STATUS_REQUEST -> new PeerMessage.StatusRequest(from, to);
+            case STATUS_RESPONSE -> {
+                var m = in.getStatusResponse();
+                yield new PeerMessage.StatusResponse(from, to, m.getVersion(), m.getAppliedIndex());
             }
             case LEAVING -> new PeerMessage.Leaving(from, to);
             case HASH_REQUEST -> {

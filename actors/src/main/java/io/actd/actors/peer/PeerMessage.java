@@ -103,6 +103,12 @@ public sealed interface PeerMessage {
         }
     }
 
+    /** Asks the receiver for a {@link StatusResponse}. */
+    record StatusRequest(long from, long to) implements PeerMessage {}
+
+    /** The sender's release of actd, and the index of the last entry that it has applied. */
+    record StatusResponse(long from, long to, String version, long appliedIndex) implements PeerMessage {}
+
     /** The sender is shutting down gracefully. This is its last message. */
     record Leaving(long from, long to) implements PeerMessage {}
 

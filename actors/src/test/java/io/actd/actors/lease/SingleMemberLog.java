@@ -28,6 +28,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Entry;
@@ -248,6 +249,11 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     @Override
     public MemoryBudgets memory() {
         return memory;
+    }
+
+    @Override
+    public CompletionStage<MemberStatus> statusOf(long id) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -59,6 +59,8 @@ final class SampleMessages {
                 new PeerMessage.SnapshotAck(1, 2, 55, 4, true, ""),
                 new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer"),
                 new PeerMessage.Leaving(1, 2),
+                new PeerMessage.StatusRequest(1, 2),
+                new PeerMessage.StatusResponse(1, 2, "1.2.3", 9),
                 new PeerMessage.ProposalsRejected(1, 2, 7, List.of(5L, -6L)),
                 new PeerMessage.HashRequest(1, 2, 100, -1, true),
                 new PeerMessage.HashResponse(1, 2, 100, 90, true, -7),

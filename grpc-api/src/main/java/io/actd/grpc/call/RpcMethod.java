@@ -17,9 +17,10 @@ public sealed interface RpcMethod {
 
     ApiMetrics.Rpc counters();
 
-    /** True only for Status, which is served even by a corrupt or overloaded member. */
+    /** True only for Status and ClusterStatus, which are served even by a corrupt or overloaded member. */
     default boolean isStatus() {
-        return descriptor().getFullName().equals("etcdserverpb.Maintenance.Status");
+        var name = descriptor().getFullName();
+        return name.equals("etcdserverpb.Maintenance.Status") || name.equals("actdpb.Extension.ClusterStatus");
     }
 
     /** True for the streams that end by themselves, which a stopping member finishes like unary calls. */

@@ -1,10 +1,9 @@
 package io.actd.grpc.service;
 
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
+import static io.actd.grpc.call.Permission.USER;
 
 import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcException;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.extension.ClusterStatusRequest;
@@ -30,11 +29,16 @@ import java.util.concurrent.CompletionStage;
 public final class ExtensionService implements Extension {
     private final UsageCalls usage;
     private final TimeTravel timeTravel;
+    private final LocalReads localReads;
+    private final ClusterStatusReporter status;
 
     /** Creates the service, which delegates each method. */
-    public ExtensionService(UsageCalls usage, TimeTravel timeTravel) {
+    public ExtensionService(
+            UsageCalls usage, TimeTravel timeTravel, LocalReads localReads, ClusterStatusReporter status) {
         this.usage = usage;
         this.timeTravel = timeTravel;
+        this.localReads = localReads;
+        this.status = status;
     }
 
     @Override
@@ -74,20 +78,20 @@ public final class ExtensionService implements Extension {
     }
 
     @Override
-    @Requires(CHECKED_LATER)
+    @Requires(value = CHECKED_LATER, voter = false)
     public CompletionStage<SearchResponse> search(SearchRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return localReads.search(request);
     }
 
     @Override
-    @Requires(CHECKED_LATER)
+    @Requires(value = CHECKED_LATER, voter = false)
     public CompletionStage<LeaseListResponse> leaseList(LeaseListRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return localReads.leaseList(request);
     }
 
     @Override
-    @Requires(CHECKED_LATER)
+    @Requires(value = USER, voter = false)
     public CompletionStage<ClusterStatusResponse> clusterStatus(ClusterStatusRequest request) {
-        throw new RpcException(EtcdError.NOT_CAPABLE);
+        return status.report();
     }
 }

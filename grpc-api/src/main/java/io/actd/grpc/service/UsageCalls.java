@@ -116,7 +116,7 @@ public final class UsageCalls {
         if (!member.state().members().allows(Feature.EXTENSIONS)) throw new RpcException(EtcdError.NOT_CAPABLE);
     }
 
-    private static RangeRequest rangeOf(ByteString prefix) {
+    static RangeRequest rangeOf(ByteString prefix) {
         var range = KeyRange.ofPrefix(prefix);
         return RangeRequest.newBuilder()
                 .setKey(range.key())

@@ -11,7 +11,7 @@ public final class Version {
     public static final String ETCD = ServerVersion.ETCD;
 
     /** The version of actd. */
-    public static final String ACTD = "0.1.0";
+    public static final String ACTD = ServerVersion.ACTD;
 
     private Version() {}
 

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,10 @@ final class ApiMeters implements ApiMetrics {
             "LeaseGrant", "LeaseGrant",
             "LeaseRevoke", "LeaseRevoke");
 
+    /** The unary methods that wait by design, and would distort the mean latency of {@link #totals}. */
+    private static final Set<String> WAITING =
+            Set.of("/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign", "/actdpb.Extension/ClusterStatus");
+
     private static final Logger log = LoggerFactory.getLogger(ApiMeters.class);
 
     private final MetricRegistry registry;
@@ -46,6 +52,9 @@ final class ApiMeters implements ApiMetrics {
     private final CounterDataPoint bytesReceived;
     private final CounterDataPoint bytesSent;
     private final DefragMeters defrags;
+    private final MemberMeters member;
+    private final LongAdder unaryCalls = new LongAdder();
+    private final LongAdder unaryNanos = new LongAdder();
     private final MetricFamily<CounterDataPoint> clientRequests;
     private final MetricFamily<DistributionDataPoint> ranges;
     private final DistributionDataPoint successfulRanges;
@@ -67,10 +76,12 @@ final class ApiMeters implements ApiMetrics {
     ApiMeters(
             MetricRegistry registry,
             DefragMeters defrags,
+            MemberMeters member,
             boolean extensive,
             Duration slowUnary,
             @Nullable Tracing tracing) {
         this.defrags = defrags;
+        this.member = member;
         this.tracing = tracing;
         this.slowUnary = slowUnary;
         this.registry = registry;
@@ -172,6 +183,11 @@ final class ApiMeters implements ApiMetrics {
     }
 
     @Override
+    public Totals totals() {
+        return member.totalsWith(unaryCalls.sum(), nanosToSeconds(unaryNanos.sum()));
+    }
+
+    @Override
     public byte[] exposition(Format format) {
         return registry.scrape(format);
     }
@@ -181,6 +197,7 @@ final class ApiMeters implements ApiMetrics {
         /** The method's name in log lines; empty for streams, which are never logged as slow. */
         private final String unaryName;
 
+        private final boolean inTotals;
         private final CounterDataPoint startedCount;
         private final List<CounterDataPoint> byCode;
         private final CounterDataPoint received;
@@ -202,6 +219,7 @@ final class ApiMeters implements ApiMetrics {
                 @Nullable DistributionDataPoint times,
                 @Nullable String request) {
             this.unaryName = unaryName;
+            this.inTotals = !unaryName.isEmpty() && !WAITING.contains(unaryName);
             this.startedCount = startedCount;
             this.byCode = byCode;
             this.received = received;
@@ -222,6 +240,10 @@ final class ApiMeters implements ApiMetrics {
             byCode.get(code).inc();
             if (startNanos == 0) return;
             long nanos = System.nanoTime() - startNanos;
+            if (inTotals) {
+                unaryCalls.increment();
+                unaryNanos.add(nanos);
+            }
             if (times != null) times.observe(nanosToSeconds(nanos));
             var requestTimes = code == 0 ? successTimes : failureTimes;
             if (requestTimes != null) requestTimes.observe(nanosToSeconds(nanos));

@@ -4,6 +4,7 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
+import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.tracing.Tracing;
 import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
@@ -145,6 +146,12 @@ final class MemberMeters implements MemberMetrics {
                 registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
         slowApplies = registry.counter("etcd_server_slow_apply_total", "Applies that took too long.");
         snapshots = new SnapshotMeters(registry);
+    }
+
+    /** Completes the API layer's figures with the member's. */
+    ApiMetrics.Totals totalsWith(long requests, double requestSeconds) {
+        return new ApiMetrics.Totals(
+                requests, requestSeconds, walFsync.getCount(), walFsync.getSum(), leaderChanges.getLongValue());
     }
 
     @Override

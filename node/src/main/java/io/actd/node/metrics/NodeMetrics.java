@@ -34,6 +34,7 @@ public final class NodeMetrics {
         api = new ApiMeters(
                 registry,
                 defrags,
+                member,
                 config.observability().extensiveMetrics(),
                 config.observability().slowUnaryRequest(),
                 tracing);

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,18 @@ final class LeaseTable implements LeaseView {
         for (LeaseEntry lease : leases.values()) all.add(lease.info());
         all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
         return all;
+    }
+
+    /** Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all leases. */
+    List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
+        var first = new TreeMap<Long, LeaseInfo>();
+        for (LeaseEntry lease : leases.values()) {
+            long id = lease.leaseId;
+            if (id < fromId || (first.size() == limit && id > first.lastKey()) || !filter.test(id)) continue;
+            first.put(id, lease.info());
+            if (first.size() > limit) first.pollLastEntry();
+        }
+        return List.copyOf(first.values());
     }
 
     @Override

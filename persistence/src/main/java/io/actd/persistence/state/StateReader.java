@@ -15,7 +15,9 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.QuotaListResponse;
+import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
 import java.util.function.BooleanSupplier;
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
  * for a read index first. Thread-safe, and still valid after a snapshot is installed.
  */
 public final class StateReader {
+    private static final int MAX_SEARCH_TEXT_BYTES = 1024;
+
     private final CurrentState current;
     private final ResponseHeaders headers;
 
@@ -53,6 +57,41 @@ public final class StateReader {
             if (prefixes.test(usage.getQuota().getPrefix())) response.addQuotas(usage);
         }
         return response.build();
+    }
+
+    /** Serves one page of a Search. Blocking I/O if the request includes values. */
+    public Outcome search(SearchRequest request) {
+        var token = request.getPageToken();
+        if (request.getLimit() < 0) return invalid("limit is negative");
+        if (request.getText().size() > MAX_SEARCH_TEXT_BYTES)
+            return invalid("text is longer than " + MAX_SEARCH_TEXT_BYTES + " bytes");
+        if (!token.isEmpty() && !token.startsWith(request.getPrefix()))
+            return invalid("page_token belongs to another prefix");
+        return serve(state -> {
+            long revision = state.store.revision();
+            return Outcome.success(state.store
+                    .search(request, revision)
+                    .setHeader(headers.at(revision))
+                    .build());
+        });
+    }
+
+    /** Serves one page of a LeaseList with the leases that the caller may read. Every remaining TTL is -1. Blocking I/O. */
+    public Outcome leases(LeaseListRequest request, AuthChecks checks) {
+        if (request.getLimit() < 0) return invalid("limit is negative");
+        if (!request.getPageToken().isEmpty() && request.getPageToken().size() != Long.BYTES)
+            return invalid("page_token is malformed");
+        return serve(state -> {
+            var header = headers.at(state.store.revision());
+            return Outcome.success(new LeasePage(state.store, state.leases, checks)
+                    .read(request)
+                    .setHeader(header)
+                    .build());
+        });
+    }
+
+    private static Outcome invalid(String problem) {
+        return new Outcome.Failure(EtcdError.INVALID_REQUEST, problem);
     }
 
     /** Serves a Range from the current state (spec store.md). */
@@ -105,13 +144,17 @@ public final class StateReader {
      * {@link #isLong(TxnRequest) long}, which a write can cause after the caller has checked.
      */
     public Outcome readOnlyTxn(TxnRequest request) {
+        return serve(state -> {
+            var response = state.executor.txns().read(request);
+            return response.isSmall()
+                    ? Outcome.success(response.readAll())
+                    : Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
+        });
+    }
+
+    private Outcome serve(Function<AppliedState, Outcome> read) {
         try {
-            return retryIfCompacted(state -> {
-                var response = state.executor.txns().read(request);
-                return response.isSmall()
-                        ? Outcome.success(response.readAll())
-                        : Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
-            });
+            return retryIfCompacted(read);
         } catch (RequestException e) {
             return Outcome.failure(e.error());
         } catch (BackendClosedException e) {

@@ -86,11 +86,11 @@ public final class TimeTravelReader {
     public Outcome changes(ChangesRequest request) {
         if (request.getKey().isEmpty()) return Outcome.failure(EtcdError.KEY_NOT_PROVIDED);
         if (request.getAfterRevision() < 0 || request.getToRevision() < 0)
-            return new Outcome.Failure(EtcdError.INVALID_HISTORY_REQUEST, "a revision is negative");
+            return new Outcome.Failure(EtcdError.INVALID_REQUEST, "a revision is negative");
         if (request.getToRevision() > 0 && request.getAfterRevision() > request.getToRevision())
-            return new Outcome.Failure(EtcdError.INVALID_HISTORY_REQUEST, "the period ends before it begins");
+            return new Outcome.Failure(EtcdError.INVALID_REQUEST, "the period ends before it begins");
         if (!request.getPageToken().isEmpty() && request.getPageToken().size() != TOKEN_BYTES)
-            return new Outcome.Failure(EtcdError.INVALID_HISTORY_REQUEST, "page_token is malformed");
+            return new Outcome.Failure(EtcdError.INVALID_REQUEST, "page_token is malformed");
         return validated(state -> changes(state, request));
     }
 

@@ -43,11 +43,11 @@ final class UndoPlan {
         long since = request.getUnchangedSince();
         boolean guarded = since != 0 || !request.getDryRun();
         if (request.getKey().isEmpty()) return new Outcome.Failure(EtcdError.KEY_NOT_PROVIDED, "");
-        if (to < 1) return new Outcome.Failure(EtcdError.INVALID_HISTORY_REQUEST, "to_revision must be positive");
+        if (to < 1) return new Outcome.Failure(EtcdError.INVALID_REQUEST, "to_revision must be positive");
         if (Math.max(to, since) > revision) return new Outcome.Failure(EtcdError.FUTURE_REVISION, "");
         if (guarded && since < to) {
             return new Outcome.Failure(
-                    EtcdError.INVALID_HISTORY_REQUEST,
+                    EtcdError.INVALID_REQUEST,
                     "unchanged_since must be the revision of a dry run, and not before to_revision");
         }
         if (to < store.compactedRevision()) return new Outcome.Failure(EtcdError.COMPACTED, "");

@@ -115,9 +115,9 @@ class ChangesTest {
     void badRequests_areRejected() {
         assertEquals(EtcdError.FUTURE_REVISION, errorOf(ask(request().setToRevision(9))));
         assertEquals(EtcdError.KEY_NOT_PROVIDED, errorOf(ask(request().clearKey())));
-        assertEquals(EtcdError.INVALID_HISTORY_REQUEST, errorOf(ask(request().setPageToken(bytes("x")))));
+        assertEquals(EtcdError.INVALID_REQUEST, errorOf(ask(request().setPageToken(bytes("x")))));
         assertEquals(
-                EtcdError.INVALID_HISTORY_REQUEST,
+                EtcdError.INVALID_REQUEST,
                 errorOf(ask(request().setAfterRevision(2).setToRevision(1))));
     }
 }

@@ -104,8 +104,8 @@ class UndoTest {
         machine.compact(3);
         assertEquals(EtcdError.COMPACTED, errorOf(undo(2, 5)));
         assertEquals(EtcdError.FUTURE_REVISION, errorOf(undo(3, 6)));
-        assertEquals(EtcdError.INVALID_HISTORY_REQUEST, errorOf(undo(3, 0)));
-        assertEquals(EtcdError.INVALID_HISTORY_REQUEST, errorOf(undo(0, 5)));
+        assertEquals(EtcdError.INVALID_REQUEST, errorOf(undo(3, 0)));
+        assertEquals(EtcdError.INVALID_REQUEST, errorOf(undo(0, 5)));
     }
 
     @Test

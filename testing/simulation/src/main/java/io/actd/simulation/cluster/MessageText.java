@@ -18,6 +18,8 @@ final class MessageText {
                     case PeerMessage.SnapshotAck ack -> mix(102, ack.nextSeq(), ack.complete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Leaving leaving -> 106;
+                    case PeerMessage.StatusRequest request -> 110;
+                    case PeerMessage.StatusResponse response -> mix(111, response.appliedIndex(), 0);
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
                     case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
                     case PeerMessage.ProposalsRejected rejected ->
@@ -75,6 +77,8 @@ final class MessageText {
                         "SnapshotAck #" + ack.nextSeq() + (ack.complete() ? " complete" : "") + ack.failure();
                     case PeerMessage.Alive alive -> "Alive";
                     case PeerMessage.Leaving leaving -> "Leaving";
+                    case PeerMessage.StatusRequest request -> "StatusRequest";
+                    case PeerMessage.StatusResponse response -> "StatusResponse";
                     case PeerMessage.CorruptionCheck check -> check.toString();
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
                     case PeerMessage.ProposalsRejected rejected ->

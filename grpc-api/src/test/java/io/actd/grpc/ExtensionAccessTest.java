@@ -1,0 +1,170 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.TestServer.bytes;
+import static io.actd.grpc.TestServer.errorOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.auth.Permission;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.LeaseInfo;
+import io.actd.protocol.extension.LeaseListRequest;
+import io.actd.protocol.extension.LeaseListResponse;
+import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import io.grpc.Channel;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Permissions for the methods and the metadata that only actd has. Ann may read and write {@code ann/} and two keys. */
+class ExtensionAccessTest {
+    private static final String DENIED = "PERMISSION_DENIED " + EtcdError.PERMISSION_DENIED.text();
+
+    private static TestServer server;
+    private static Channel root;
+    private static Channel ann;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        server = TestServer.start(dir);
+        TestServer.await("the features", () -> server.member().state().members().allows(Feature.EXTENSIONS));
+        lease(1, "bob/secret");
+        lease(2, "ann/lock/2");
+        lease(3, "ann/shared", "bob/shared");
+        lease(4);
+        lease(5, "queue/5");
+        lease(6, "bob/lock/6");
+        var auth = AuthGrpc.newBlockingStub(server.channel());
+        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("ann").build());
+        for (var range : List.of(List.of("ann/", "ann0"), List.of("queue/5", ""), List.of("exact", ""))) {
+            var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("ann");
+            grant.getPermBuilder()
+                    .setPermType(Permission.Type.READWRITE)
+                    .setKey(bytes(range.get(0)))
+                    .setRangeEnd(bytes(range.get(1)));
+            auth.roleGrantPermission(grant.build());
+        }
+        for (var name : List.of("root", "ann")) {
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(name)
+                    .setPassword("pw")
+                    .build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(name)
+                    .setRole(name)
+                    .build());
+        }
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        root = RequestIdsTest.login(server.channel(), "root");
+        ann = RequestIdsTest.login(server.channel(), "ann");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        server.close();
+    }
+
+    private static void lease(long id, String... keys) {
+        var calls = new TestCalls(server);
+        calls.grant(600, id);
+        for (var key : keys)
+            calls.put(PutRequest.newBuilder().setKey(bytes(key)).setLease(id).build());
+    }
+
+    private static LeaseListResponse leases(Channel user, long limit) {
+        return ExtensionGrpc.newBlockingStub(user)
+                .leaseList(LeaseListRequest.newBuilder().setLimit(limit).build());
+    }
+
+    private static List<ByteString> search(Channel user, String prefix) {
+        var request = SearchRequest.newBuilder().setPrefix(bytes(prefix)).setText(bytes("SHARED"));
+        return ExtensionGrpc.newBlockingStub(user).search(request.build()).getKeysList();
+    }
+
+    private static ClusterStatusResponse status(Channel user) {
+        return ExtensionGrpc.newBlockingStub(user).clusterStatus(ClusterStatusRequest.getDefaultInstance());
+    }
+
+    @Test
+    void withoutLogin_everyCallIsRejected() {
+        var error = "INVALID_ARGUMENT " + EtcdError.USER_EMPTY.text();
+        assertEquals(error, errorOf(() -> search(server.channel(), "ann/")));
+        assertEquals(error, errorOf(() -> leases(server.channel(), 0)));
+        assertEquals(error, errorOf(() -> status(server.channel())));
+    }
+
+    @Test
+    void clusterStatus_isServedToAnyUser() {
+        assertEquals(TestServer.MEMBER_ID, status(ann).getLeader());
+    }
+
+    @Test
+    void search_needsTheWholePrefix() {
+        assertEquals(List.of(bytes("ann/shared")), search(ann, "ann/"));
+        assertEquals(DENIED, errorOf(() -> search(ann, "")));
+        assertEquals(List.of(bytes("ann/shared"), bytes("bob/shared")), search(root, ""));
+    }
+
+    @Test
+    void leaseList_omitsWhatTheUserMayNotRead() {
+        assertEquals(
+                List.of(1L, 2L, 3L, 4L, 5L, 6L),
+                leases(root, 6).getLeasesList().stream().map(LeaseInfo::getID).toList());
+        var visible = leases(ann, 0).getLeasesList().stream()
+                .filter(lease -> lease.getID() < 10)
+                .toList();
+        assertEquals(List.of(2L, 5L), visible.stream().map(LeaseInfo::getID).toList());
+        // Ann may read her key in the second queue, but not who else is in it.
+        assertEquals(
+                List.of(1, 0), visible.stream().map(LeaseInfo::getLocksCount).toList());
+        assertEquals(5, leases(ann, 2).getNextPageToken().asReadOnlyByteBuffer().getLong());
+    }
+
+    private static long put(Channel user, String key, String option, String value) {
+        return KVGrpc.newBlockingStub(RequestIdsTest.with(user, option, value))
+                .put(PutRequest.newBuilder().setKey(bytes(key)).build())
+                .getHeader()
+                .getRevision();
+    }
+
+    private static KeyValue get(String key) {
+        return KVGrpc.newBlockingStub(root)
+                .range(RangeRequest.newBuilder().setKey(bytes(key)).build())
+                .getKvs(0);
+    }
+
+    @Test
+    void putWithTtl_needsOnlyTheKeyAndGrantsNothingIfDenied() {
+        put(ann, "ann/ttl", "actd-ttl", "600");
+        assertNotEquals(0, get("ann/ttl").getLease());
+        int leases = server.member().state().leases().count();
+        assertEquals(DENIED, errorOf(() -> put(ann, "bob/ttl", "actd-ttl", "600")));
+        assertEquals(leases, server.member().state().leases().count());
+    }
+
+    @Test
+    void sequentialPut_needsTheCompleteName() {
+        long revision = put(ann, "ann/job-", "actd-sequential", "true");
+        assertEquals(revision, get("ann/job-%019d".formatted(revision)).getCreateRevision());
+        put(ann, "exact", "actd-sequential", "false");
+        assertEquals(DENIED, errorOf(() -> put(ann, "exact", "actd-sequential", "true")));
+    }
+}

@@ -1,0 +1,97 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.SearchResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Computes one page of a search at one revision. Reads a record only if values count and its key does not match. */
+final class KeySearch {
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 10_000;
+
+    /** Bounds the keys of a page, and the candidates that are in memory at once. */
+    private static final int MAX_BYTES = 1 << 20;
+
+    /** A page ends after it has visited this many bytes of keys and records. */
+    private static final int MAX_WORK_BYTES = 32 << 20;
+
+    /** What a visit of a key costs besides its length. */
+    private static final int KEY_WORK_BYTES = 16;
+
+    /** A key that matches, or whose value must be read to tell. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Candidate(byte[] key, boolean matches) {}
+
+    private final KeyIndex index;
+    private final KeyValueReader records;
+    private final SearchRequest request;
+    private final long revision;
+    private final long limit;
+    private final TextMatcher text;
+    private final SearchResponse.Builder response = SearchResponse.newBuilder();
+    private final List<Candidate> candidates = new ArrayList<>();
+    private RangeSelection values = new RangeSelection();
+    private long candidateBytes;
+    private long responseBytes;
+
+    KeySearch(KeyIndex index, KeyValueReader records, SearchRequest request, long revision) {
+        this.index = index;
+        this.records = records;
+        this.request = request;
+        this.revision = revision;
+        this.limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), MAX_LIMIT);
+        this.text = new TextMatcher(request.getText().toByteArray());
+    }
+
+    /** The page token is the first key that the page has not dealt with. */
+    SearchResponse.Builder run() {
+        var range = KeyRange.ofPrefix(request.getPrefix());
+        if (!request.getPageToken().isEmpty()) range = KeyRange.of(request.getPageToken(), range.end());
+        var present = ReadRevision.of(revision);
+        long work = 0;
+        for (var keys = index.slice(range).ascending(); keys.next(); ) {
+            var key = keys.key();
+            if (candidateBytes >= MAX_BYTES && !addCandidates()) return response;
+            if (work >= MAX_WORK_BYTES) {
+                response.setNextPageToken(ByteString.copyFrom(key));
+                break;
+            }
+            work += KEY_WORK_BYTES + key.length;
+            var history = keys.history();
+            int at = present.liveIn(history);
+            if (at < 0) continue;
+            boolean matches = text.occursIn(key);
+            if (!matches && !request.getValues()) continue;
+            long bytes = MvccStore.MIN_KEY_COST_BYTES + (long) (matches ? key.length : history.recordBytes(at));
+            if (!matches) values.add(history, at);
+            candidates.add(new Candidate(key, matches));
+            candidateBytes += bytes;
+            work += bytes;
+        }
+        addCandidates();
+        return response;
+    }
+
+    /** Moves the matching candidates to the response. Returns false if one of them did not fit. */
+    private boolean addCandidates() {
+        var keyValues = records.getAll(values);
+        if (keyValues == null) throw new ReadCompactedException(revision);
+        var next = keyValues.iterator();
+        for (var candidate : candidates) {
+            if (!candidate.matches && !text.occursIn(next.next().getValue().toByteArray())) continue;
+            var key = ByteString.copyFrom(candidate.key);
+            responseBytes += key.size();
+            if (response.getKeysCount() == limit || (responseBytes > MAX_BYTES && response.getKeysCount() > 0)) {
+                response.setNextPageToken(key);
+                return false;
+            }
+            response.addKeys(key);
+        }
+        candidates.clear();
+        values = new RangeSelection();
+        candidateBytes = 0;
+        return true;
+    }
+}

@@ -1,0 +1,132 @@
+package io.actd.persistence.state;
+
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.extension.LeaseInfo;
+import io.actd.protocol.extension.LeaseListRequest;
+import io.actd.protocol.extension.LeaseListResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The pages of LeaseList. */
+class LeasePageTest {
+    private final StateMachineFixture machine = new StateMachineFixture();
+
+    @AfterEach
+    void close() {
+        machine.close();
+    }
+
+    private void lease(long id, String... keys) {
+        machine.grant(id, 60);
+        for (var key : keys) machine.put(put(key, "v".repeat(300)).setLease(id));
+    }
+
+    private Outcome list(LeaseListRequest.Builder request) {
+        return machine.state().reader().leases(request.build(), machine.state().checks(AuthInfo.ANONYMOUS));
+    }
+
+    private List<List<LeaseInfo>> pages(LeaseListRequest.Builder request) {
+        var pages = new ArrayList<List<LeaseInfo>>();
+        do {
+            var page = StateMachineFixture.ok(LeaseListResponse.class, list(request));
+            pages.add(page.getLeasesList());
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return pages;
+    }
+
+    private List<List<Long>> ids(LeaseListRequest.Builder request) {
+        return pages(request).stream()
+                .map(page -> page.stream().map(LeaseInfo::getID).toList())
+                .toList();
+    }
+
+    private List<String> locks() {
+        return pages(LeaseListRequest.newBuilder()).getFirst().stream()
+                .flatMap(lease -> lease.getLocksList().stream())
+                .map(lock ->
+                        lock.getName().toStringUtf8() + " " + lock.getKey().toStringUtf8() + " " + lock.getWaiters())
+                .toList();
+    }
+
+    @Test
+    void limit_pagesInTheOrderOfIds() {
+        for (long id : List.of(Long.MAX_VALUE, 7L, -3L, 1L << 40, Long.MIN_VALUE)) lease(id);
+        assertEquals(
+                List.of(List.of(Long.MIN_VALUE, -3L), List.of(7L, 1L << 40), List.of(Long.MAX_VALUE)),
+                ids(LeaseListRequest.newBuilder().setLimit(2)));
+    }
+
+    @Test
+    void waitersOfGoAndJava_oldestHoldsTheLock() {
+        lease(0xb, "go/b", "nested/java/b-12", "plain", "other/a", "b");
+        lease(0xa, "go/a", "nested/java/a-1", "nested/java/a-2");
+        lease(-2, "signed/-2", "unsigned/fffffffffffffffe-1");
+        assertEquals(
+                List.of(
+                        "signed signed/-2 0",
+                        "unsigned unsigned/fffffffffffffffe-1 0",
+                        "go go/b 1",
+                        "nested/java nested/java/b-12 2"),
+                locks());
+        assertEquals(
+                List.of(List.of(-2L, 0xbL)), ids(LeaseListRequest.newBuilder().setHoldersOnly(true)));
+        machine.revoke(-2);
+        machine.revoke(0xb);
+        assertEquals(List.of("go go/a 0", "nested/java nested/java/a-1 1"), locks());
+    }
+
+    @Test
+    void readWriteLock_isHeldByTheOlderSide() {
+        lease(1, "rw/read/1-1");
+        lease(2, "rw/write/2-1");
+        lease(3, "rw/read/3-1");
+        assertEquals(List.of("rw/read rw/read/1-1 1"), locks());
+        machine.revoke(1);
+        assertEquals(List.of("rw/write rw/write/2-1 0"), locks());
+    }
+
+    @Test
+    void manyKeys_areCountedButCut() {
+        lease(1, IntStream.range(0, 400).mapToObj(i -> i + "/1").toArray(String[]::new));
+        var lease = pages(LeaseListRequest.newBuilder()).getFirst().getFirst();
+        assertEquals(400, lease.getKeyCount());
+        assertEquals(10, lease.getKeysCount());
+        assertEquals(256, lease.getLocks(0).getValue().size());
+        assertTrue(lease.getSerializedSize() < 70_000);
+    }
+
+    @Test
+    void longKeys_shortenThePage() {
+        for (int id = 1; id <= 20; id++) lease(id, id + "k".repeat(60_000));
+        assertEquals(
+                List.of(18, 2),
+                pages(LeaseListRequest.newBuilder()).stream().map(List::size).toList());
+    }
+
+    @Test
+    void fewHolders_pageEndsAfterItsCandidates() {
+        for (int id = 1; id <= 10_000; id++) lease(id);
+        lease(0x10000, "lock/10000");
+        assertEquals(
+                List.of(List.of(), List.of(0x10000L)),
+                ids(LeaseListRequest.newBuilder().setHoldersOnly(true)));
+    }
+
+    @Test
+    void invalidRequest_isRejected() {
+        for (var request : List.of(
+                LeaseListRequest.newBuilder().setLimit(-1),
+                LeaseListRequest.newBuilder().setPageToken(bytes("x"))))
+            assertEquals(EtcdError.INVALID_REQUEST, StateMachineFixture.errorOf(list(request)));
+    }
+}

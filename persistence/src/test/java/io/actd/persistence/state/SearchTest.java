@@ -1,0 +1,165 @@
+package io.actd.persistence.state;
+
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.op;
+import static io.actd.persistence.state.TestRequests.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.SearchResponse;
+import io.actd.protocol.extension.UsageRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+
+/** Search, and the paging of a large store. */
+class SearchTest {
+    private final StateMachineFixture machine = new StateMachineFixture();
+
+    @AfterEach
+    void close() {
+        machine.close();
+    }
+
+    private static SearchRequest.Builder search(String prefix, String text) {
+        return SearchRequest.newBuilder().setPrefix(bytes(prefix)).setText(bytes(text));
+    }
+
+    private List<List<String>> pages(SearchRequest.Builder request) {
+        var pages = new ArrayList<List<String>>();
+        do {
+            var page = StateMachineFixture.ok(
+                    SearchResponse.class, machine.state().reader().search(request.build()));
+            pages.add(page.getKeysList().stream().map(ByteString::toStringUtf8).toList());
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return pages;
+    }
+
+    @Test
+    void randomStore_pagesEqualAFullScan() {
+        var random = new SplittableRandom(1);
+        var model = new TreeMap<String, String>();
+        for (int i = 0; i < 5000; i++) {
+            var key = text(random, 1 + random.nextInt(8));
+            if (random.nextInt(4) == 0) {
+                model.remove(key);
+                machine.delete(delete(key));
+            } else {
+                var value = text(random, random.nextInt(12));
+                model.put(key, value);
+                machine.put(key, value);
+            }
+        }
+        for (int i = 0; i < 100; i++) {
+            var prefix = text(random, random.nextInt(2));
+            var text = text(random, random.nextInt(7));
+            boolean values = random.nextBoolean();
+            int limit = 50 + random.nextInt(500);
+            var expected = model.entrySet().stream()
+                    .filter(entry -> entry.getKey().startsWith(prefix))
+                    .filter(entry -> contains(entry.getKey(), text) || (values && contains(entry.getValue(), text)))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            var pages = pages(search(prefix, text).setValues(values).setLimit(limit));
+            assertEquals(expected, pages.stream().flatMap(List::stream).toList());
+            assertEquals(Math.min(limit, expected.size()), pages.getFirst().size());
+        }
+    }
+
+    private static String text(SplittableRandom random, int length) {
+        var text = new StringBuilder();
+        while (text.length() < length) text.append("aAbB/".charAt(random.nextInt(5)));
+        return text.toString();
+    }
+
+    private static boolean contains(String whole, String part) {
+        return whole.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
+    }
+
+    @Test
+    void longKeys_shortenThePage() {
+        for (int i = 0; i < 3; i++) machine.put(i + "k".repeat(400_000), "");
+        assertEquals(
+                List.of(2, 1), pages(search("", "k")).stream().map(List::size).toList());
+    }
+
+    @Test
+    void largeValues_endAPageOnlyIfTheyAreSearched() {
+        var value = "v".repeat(1 << 20);
+        for (int i = 0; i < 33; i++) machine.put("a" + i, value);
+        machine.put("z", "needle");
+        assertEquals(
+                List.of(List.of(), List.of("z")), pages(search("", "needle").setValues(true)));
+        assertEquals(List.of(List.of("z")), pages(search("", "z")));
+    }
+
+    @Test
+    void compactedRevision_isNotSearched() {
+        machine.put("a", "1");
+        machine.put("a", "2");
+        machine.compact(3);
+        machine.removeCompacted();
+        assertThrows(
+                ReadCompactedException.class,
+                () -> machine.state().store().search(search("", "a").build(), 2));
+    }
+
+    @Test
+    void invalidRequest_isRejected() {
+        for (var request : List.of(
+                search("", "").setLimit(-1),
+                search("", "x".repeat(1025)),
+                search("b", "").setPageToken(bytes("a"))))
+            assertEquals(
+                    EtcdError.INVALID_REQUEST,
+                    StateMachineFixture.errorOf(machine.state().reader().search(request.build())));
+    }
+
+    @Tag("soak")
+    @Test
+    void millionKeys_arePagedAndSearched(TestReporter reporter) {
+        for (int i = 0; i < 1_000_000; ) {
+            var txn = TxnRequest.newBuilder();
+            for (int end = i + 100; i < end; i++) txn.addSuccess(op(put("/flat/" + (1_000_000 + i), "")));
+            machine.txn(txn);
+            machine.results().clear();
+            if (i % 10_000 == 0) machine.flush();
+        }
+        long start = System.nanoTime();
+        var request = UsageRequest.newBuilder()
+                .setPrefix(bytes("/flat/"))
+                .setCountOnly(true)
+                .setLimit(200);
+        long children = 0;
+        do {
+            var page = machine.state().reader().usage(request.build(), () -> false);
+            assertEquals(1_000_000, page.getTotal().getKeys());
+            children += page.getChildrenCount();
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        assertEquals(1_000_000, children);
+        reporter.publishEntry(
+                "5000 pages of Usage",
+                Duration.ofNanos(System.nanoTime() - start).toString());
+
+        start = System.nanoTime();
+        assertEquals(List.of(List.of("/flat/1999999")), pages(search("/", "1999999")));
+        reporter.publishEntry(
+                "Search", Duration.ofNanos(System.nanoTime() - start).toString());
+    }
+}
