@@ -62,6 +62,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <swagger.version>2.1.22</swagger.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <selenium.version>4.53.0</selenium.version>
 
     <errorprone.version>2.45.0</errorprone.version>
     <nullaway.version>0.12.12</nullaway.version>

@@ -20,7 +20,7 @@ public final class TestApiConfig {
     public ConnectionLimits connections = new ConnectionLimits(
             ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
     public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
-    public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY);
+    public Set<ApiFeature> features = Set.of(ApiFeature.JSON_GATEWAY, ApiFeature.CONSOLE);
     public ByteString servicePrefix = ByteString.copyFromUtf8("/services/");
     public AuthConfig auth = AuthConfig.DEFAULTS;
     public @Nullable AuditConfig audit;

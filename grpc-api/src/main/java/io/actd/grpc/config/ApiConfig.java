@@ -41,6 +41,8 @@ public record ApiConfig(
     public enum ApiFeature {
         /** The API is also served as JSON (spec wire.md §8). */
         JSON_GATEWAY,
+        /** The web console is served, if the JSON gateway is. */
+        CONSOLE,
         /** A learner also serves linearizable ranges, unlike in etcd (spec M-14). */
         LEARNER_READS;
 

@@ -35,6 +35,7 @@ public final class HttpEndpoints {
     private final @Nullable PlainApi plain;
     private final @Nullable String openApi;
     private final boolean clientCertAuth;
+    private final boolean console;
 
     /**
      * @param gateway null if the gateway is disabled
@@ -53,6 +54,7 @@ public final class HttpEndpoints {
         this.gateway = gateway;
         this.plain = plain;
         this.clientCertAuth = config.auth().clientCertAuth();
+        this.console = gateway != null && config.features().contains(ApiConfig.ApiFeature.CONSOLE);
         this.openApi =
                 gateway == null ? null : new String(gateway.openApi(config.serverVersion()), StandardCharsets.UTF_8);
         this.member = member;
@@ -112,6 +114,8 @@ public final class HttpEndpoints {
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(materializer);
+        if (console && ConsoleEndpoint.serves(request, target.path()))
+            return completed(ConsoleEndpoint.get(request, target.path()));
         return serveEndpoint(request, target.path());
     }
 

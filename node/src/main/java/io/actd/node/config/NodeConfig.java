@@ -133,8 +133,9 @@ public record NodeConfig(
      * The settings of HTTP requests other than gRPC.
      *
      * @param gateway whether the JSON gateway is enabled
+     * @param console whether the web console is served; never without the gateway
      */
-    public record Http(boolean gateway, Set<String> corsOrigins, Set<String> hostWhitelist) {}
+    public record Http(boolean gateway, boolean console, Set<String> corsOrigins, Set<String> hostWhitelist) {}
 
     /**
      * The settings of service discovery.

@@ -131,6 +131,7 @@ final class NodeConfigReader {
                 new KeepAlive(flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout")),
                 new Http(
                         flags.bool("enable-grpc-gateway"),
+                        flags.bool("enable-grpc-gateway") && flags.bool("enable-console"),
                         Set.copyOf(flags.list("cors")),
                         Set.copyOf(flags.list("host-whitelist"))),
                 orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),

@@ -88,6 +88,7 @@ final class ComponentSettings {
         var keepAlive = config.api().keepAlive();
         var features = ApiConfig.ApiFeature.select(feature -> switch (feature) {
             case JSON_GATEWAY -> http.gateway();
+            case CONSOLE -> http.console();
             case LEARNER_READS -> config.api().learnerReads();
         });
         return new ApiConfig(

@@ -143,6 +143,7 @@ final class Listeners {
         var http = open(urls.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add);
         clientsOpen = true;
         log.info("ready to serve client requests");
+        if (config.api().http().console()) logConsole(urls.http().isEmpty() ? clientUrls : http);
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
         logServing(http, "http");
     }
@@ -183,6 +184,13 @@ final class Listeners {
         } catch (IOException e) {
             var address = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
             throw new StartupException("listen " + address + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void logConsole(List<String> urls) {
+        for (var url : urls) {
+            if (url.startsWith("http"))
+                log.atInfo().addKeyValue("url", url + "/ui/").log("serving the web console");
         }
     }
 

@@ -1,0 +1,117 @@
+// The entry point: navigation, login, theme and the banner about the member's state.
+import { html, render, useErrorBoundary } from './lib/preact.js';
+import { login, logout, pollStatus, state } from './api.js';
+import { Empty, ErrorNotice, Icon, currentRoute, go, link, useAction } from './components.js';
+import { Access } from './access.js';
+import { History } from './history.js';
+import { Keys } from './keys.js';
+import { Leases } from './leases.js';
+import { Overview, health, memberName } from './overview.js';
+import { Services } from './services.js';
+import { Usage } from './usage.js';
+
+const PAGES = [
+  { id: 'overview', title: 'Overview', view: Overview },
+  { id: 'keys', title: 'Keys', view: Keys },
+  { id: 'usage', title: 'Usage', view: Usage },
+  { id: 'history', title: 'History', view: History },
+  { id: 'leases', title: 'Locks and leases', view: Leases },
+  { id: 'services', title: 'Services', view: Services },
+  { id: 'access', title: 'Access', view: Access },
+];
+const NEXT_THEME = { system: 'dark', dark: 'light', light: 'system' };
+const theme = () => localStorage.getItem('actd.theme') ?? 'system';
+
+function App() {
+  const route = currentRoute();
+  const page = PAGES.find(({ id }) => id === (route.page || 'overview'));
+  document.title = `${page?.title ?? 'Not found'} · actd`;
+  document.documentElement.dataset.theme = theme();
+  // The page stays mounted during a login, so that an expired token does not discard an edit.
+  return html`
+    ${state.needsLogin && html`<${Login} />`}
+    <div class="shell" key=${state.user?.name} hidden=${state.needsLogin}>
+      <${Navigation} current=${page} />
+      <main>
+        <${Banner} />
+        ${state.status && html`<${Page} key=${route.page} view=${page?.view} parameters=${route.parameters} />`}
+        ${!state.status && !state.statusError && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}
+      </main>
+    </div>`;
+}
+
+function Page({ view, parameters }) {
+  const [error] = useErrorBoundary(console.error);
+  if (error) return html`<${Empty} title="This page cannot be shown">${error.message}<//>`;
+  return view ? html`<${view} parameters=${parameters} />` : html`<${Empty} title="There is no such page" />`;
+}
+
+function Navigation({ current }) {
+  const { status, statusError, user } = state;
+  function switchTheme() {
+    localStorage.setItem('actd.theme', NEXT_THEME[theme()]);
+    draw();
+  }
+  return html`<nav>
+    <a class="brand" href=${link('overview')}><img src="icon.svg" alt="" />actd</a>
+    ${PAGES.map(page => html`
+      <a href=${link(page.id)} aria-current=${page === current ? 'page' : null}><${Icon} name=${page.id} />${page.title}</a>`)}
+    <footer>
+      ${status && html`<p><i class="dot ${statusError ? 'bad' : health(status).tone}" />Member ${memberName(status, status.header.member_id)}</p>`}
+      <button onClick=${switchTheme}>Theme: ${theme()}</button>
+      ${user && html`<button onClick=${logout}>Log out ${user.name}</button>`}
+    </footer>
+  </nav>`;
+}
+
+function Banner() {
+  const { status, statusError } = state;
+  let text;
+  if (statusError?.message.startsWith('CommonName')) {
+    text = 'Your client certificate has a common name, which the JSON gateway rejects. Use a certificate without one, and log in with a password.';
+  } else if (statusError) {
+    text = `${statusError.message} ${status ? 'What you see may be out of date. ' : ''}Retrying…`;
+  } else if (status && !status.leader) {
+    text = 'This member has no leader. You see its own copy of the data, and writes fail.';
+  } else return null;
+  const others = statusError && status?.members.filter(({ member }) => member.ID !== status.header.member_id);
+  return html`<p id="banner" class="notice bad" role="alert">${text}${others?.map(({ member }) => {
+    const url = member.clientURLs?.find(url => /^https?:\/\//.test(url));
+    return url && html` <a href="${url}/ui/${location.hash}">Open ${member.name}</a>`;
+  })}</p>`;
+}
+
+function Login() {
+  const submit = useAction(({ target }) => login(target.elements.user.value, target.elements.password.value));
+  return html`<dialog class="login" ref=${dialog => dialog?.open === false && queueMicrotask(() => dialog.showModal())}
+      onCancel=${event => event.preventDefault()}>
+    <form onSubmit=${submit.run}>
+      <h2 class="brand"><img src="icon.svg" alt="" />Log in to actd</h2>
+      ${state.user && html`<p class="muted">Your session has expired.</p>`}
+      <label>User<input name="user" autocomplete="username" required autofocus /></label>
+      <label>Password<input name="password" type="password" autocomplete="current-password" required /></label>
+      ${!isSecureContext && html`<p class="notice warn">This connection is not encrypted.</p>`}
+      <${ErrorNotice} error=${submit.error} />
+      <button class="primary" disabled=${submit.busy}>Log in</button>
+    </form>
+  </dialog>`;
+}
+
+function draw() {
+  render(html`<${App} />`, document.body);
+}
+
+addEventListener('keydown', event => {
+  if (event.key !== '/' || event.ctrlKey || event.metaKey || event.target.closest('input, textarea, dialog')) return;
+  event.preventDefault();
+  if (!document.querySelector('input[type=search]')) {
+    go('keys');
+    draw();
+  }
+  document.querySelector('input[type=search]')?.select();
+  document.querySelector('input[type=search]')?.focus();
+});
+addEventListener('hashchange', draw);
+state.onChange = draw;
+draw();
+pollStatus();

@@ -1,0 +1,171 @@
+// Links, queries and the elements that several pages use. Text reaches the page only as text nodes and attribute values.
+import { html, useEffect, useLayoutEffect, useRef, useState } from './lib/preact.js';
+import { isDenied, nextPage, readablePrefixes, state } from './api.js';
+import { parseKey, showKey } from './bytes.js';
+
+/** The link to a page. Parameters are byte strings; undefined ones are left out. */
+export function link(page, parameters = {}) {
+  const query = Object.entries(parameters)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${encodeURIComponent(showKey(value)).replaceAll('%2F', '/').replaceAll('%3A', ':')}`);
+  return `#/${page}${query.length ? '?' : ''}${query.join('&')}`;
+}
+
+export function go(page, parameters) {
+  location.hash = link(page, parameters);
+}
+
+/** The inverse of link(). */
+export function currentRoute() {
+  const [, page, query] = location.hash.match(/^#?\/?([^?]*)\??(.*)$/);
+  return { page, parameters: Object.fromEntries([...new URLSearchParams(query)].map(([name, value]) => [name, parseKey(value)])) };
+}
+
+/** Refresh policies of useQuery(): after each change to the store, or every two seconds. */
+export const LIVE = { millis: 500, onlyAfterChange: true };
+export const PERIODIC = { millis: 2000 };
+
+/**
+ * Runs load(signal) when the inputs change, after each write of this page, and as `refresh` says, but never twice at a time.
+ * Returns { data, error, retry }. The data stays until newer data arrives.
+ */
+export function useQuery(load, inputs, refresh) {
+  const [result, setResult] = useState({});
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    const aborter = new AbortController();
+    let timer, loadedRevision;
+    async function run(first) {
+      const revision = state.status.header.revision;
+      const upToDate = refresh?.onlyAfterChange && revision === loadedRevision;
+      if (first || !(upToDate || document.hidden || state.needsLogin)) {
+        const outcome = await load(aborter.signal).then(data => ({ data, error: null }), error => ({ error }));
+        if (aborter.signal.aborted) return;
+        loadedRevision = !outcome.error || isDenied(outcome.error) ? revision : null;
+        setResult(previous => ({ ...previous, ...outcome }));
+      }
+      if (refresh) timer = setTimeout(run, refresh.millis, false);
+    }
+    run(true);
+    return () => {
+      aborter.abort();
+      clearTimeout(timer);
+    };
+  }, [...inputs, attempt, state.generation]);
+  return { ...result, retry: () => setAttempt(attempt + 1) };
+}
+
+/** Shows children(data) once the query has data, and its error above that. */
+export function Loaded({ query: { data, error, retry }, children }) {
+  if (error && isDenied(error)) return html`<${Empty} title="Permission denied">Your roles do not allow you to read this.<//>`;
+  return html`
+    ${error && html`<p class="notice bad" role="alert">${error.message} ${retry && html`<button onClick=${retry}>Try again</button>`}</p>`}
+    ${data !== undefined ? children(data) : !error && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}`;
+}
+
+/** Shows children(items, response) for one page of a paged method at a time. */
+export function Paged({ path, request, field, refresh, children }) {
+  const [tokens, setTokens] = useState([]);
+  const query = useQuery(signal => nextPage(path, { ...request, page_token: tokens.at(-1) }, field, signal), [tokens], refresh);
+  return html`<${Loaded} query=${query}>${page => html`
+    ${children(page.items, page)}
+    ${(page.next || tokens.length > 0) && html`<div class="pager">
+      <button disabled=${!tokens.length} onClick=${() => setTokens(tokens.slice(0, -1))}>Previous</button>
+      <span class="muted">Page ${tokens.length + 1}</span>
+      <button disabled=${!page.next || page.next === tokens.at(-1)} onClick=${() => setTokens([...tokens, page.next])}>Next</button>
+    </div>`}`}<//>`;
+}
+
+/** Returns { run, busy, error } for something that the user starts. */
+export function useAction(action) {
+  const [progress, setProgress] = useState({});
+  async function run(event) {
+    event.preventDefault();
+    if (progress.busy) return;
+    setProgress({ busy: true });
+    setProgress(await action(event).then(() => ({}), error => ({ error })));
+  }
+  return { ...progress, run };
+}
+
+export const ErrorNotice = ({ error }) => error && html`<p class="notice bad" role="alert">${error.message}</p>`;
+
+/** A modal form. onConfirm gets its fields; if it fails, the dialog stays open and shows why. */
+export function Dialog({ title, action, danger, disabled, onConfirm, onClose, children }) {
+  const dialog = useRef();
+  useLayoutEffect(() => dialog.current.showModal(), []);
+  const submit = useAction(async event => {
+    await onConfirm(Object.fromEntries(new FormData(event.target)));
+    dialog.current?.close();
+  });
+  return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
+    <form onSubmit=${submit.run}>
+      <h2>${title}</h2>
+      <div class="content">${children}</div>
+      <${ErrorNotice} error=${submit.error} />
+      <footer>
+        <button type="button" autofocus=${danger} onClick=${() => dialog.current.close()}>Cancel</button>
+        <button class=${danger ? 'danger' : 'primary'} disabled=${disabled || submit.busy}>${action}</button>
+      </footer>
+    </form>
+  </dialog>`;
+}
+
+/** A button that opens children(close), which is a Dialog. */
+export function DialogButton({ label, children, ...attributes }) {
+  const [open, setOpen] = useState(false);
+  return html`<button ...${attributes} onClick=${() => setOpen(true)}>${label}</button>${open && children(() => setOpen(false))}`;
+}
+
+export const PageHeader = ({ title, children }) => html`<header class="page"><h1>${title}</h1><div class="actions">${children}</div></header>`;
+
+export const Card = ({ title, children, ...attributes }) =>
+  html`<section class="card" ...${attributes}>${title && html`<h2>${title}</h2>`}${children}</section>`;
+
+export const Empty = ({ title, children }) => html`<div class="empty"><strong>${title}</strong><p>${children}</p></div>`;
+
+/** The tone is good, warn, bad, accent or none. */
+export const Badge = ({ tone = '', children }) => html`<span class="badge ${tone}">${children}</span>`;
+
+export const Bar = ({ value = 0, max, tone = '' }) =>
+  html`<span class="bar ${tone}"><i style=${{ width: `${Math.min(100, (100 * value) / max || 0)}%` }} /></span>`;
+
+export const KeyLink = ({ name }) => html`<a class="mono" href=${link('keys', { key: name })}>${showKey(name)}</a>`;
+
+/** A column name that starts with # is that of numbers. */
+export const Table = ({ columns, children }) => html`<table>
+  <thead><tr>${columns.map(name => html`<th class=${name[0] === '#' ? 'number' : ''}>${name.replace('#', '')}</th>`)}</tr></thead>
+  <tbody>${children}</tbody>
+</table>`;
+
+/** Links each folder of a path to that prefix on a page. */
+export function Breadcrumbs({ page, path }) {
+  const parts = path.match(/[^/]*\/|[^/]+/g) ?? [];
+  return html`<div class="breadcrumbs">
+    <a class="all" href=${link(page)}>All keys</a>
+    <span class="mono">${parts.map((part, i) => i === parts.length - 1
+      ? html`<b>${showKey(part)}</b>`
+      : html`<a href=${link(page, { prefix: parts.slice(0, i + 1).join('') })}>${showKey(part)}</a>`)}</span>
+  </div>`;
+}
+
+/** For a user who may not read all keys, links to the prefixes that the user may read. */
+export const PermittedPrefixes = ({ page }) => state.user?.readable && html`<p class="permitted muted">
+  Your prefixes: ${readablePrefixes().map(prefix => html`<a class="badge mono" href=${link(page, { prefix })}>${showKey(prefix)}</a>`)}
+</p>`;
+
+const ICONS = {
+  overview: 'M2 12h4l3-8 6 16 3-8h4',
+  keys: 'M3 6a1 1 0 0 1 1-1h5l2 3h9a1 1 0 0 1 1 1v9a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1z',
+  usage: 'M5 20v-8M12 20V4M19 20V9',
+  history: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18M12 7v5l3 2',
+  leases: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
+  services: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1',
+  access: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M4 21c0-7 16-7 16 0',
+  chevron: 'm9 6 6 6-6 6',
+  good: 'm5 13 4 4L19 7',
+  warn: 'M12 6v8M12 18h.1',
+  bad: 'm7 7 10 10M17 7 7 17',
+};
+
+export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;

@@ -1,0 +1,115 @@
+// Shows, creates, edits and deletes one key. Every write is a compare-and-set on the mod revision that the user has seen.
+import { html, useLayoutEffect, useMemo, useRef, useState } from './lib/preact.js';
+import { read, write } from './api.js';
+import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './bytes.js';
+import { Badge, Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
+import { count, hexId, size } from './format.js';
+import { Diff, Value, describe } from './values.js';
+
+const VIEWS = { JSON: ['JSON', 'Text', 'Binary'], Text: ['Text', 'Binary'], Binary: ['Binary'] };
+
+/** Runs an operation if the key has the mod revision, which is 0 for a missing key; else fails with the message. */
+async function compareAndSet(key, modRevision, operation, message) {
+  const compare = [{ key: btoa(key), target: 'MOD', result: 'EQUAL', mod_revision: modRevision }];
+  const { succeeded } = await write('kv/txn', { compare, success: [operation] });
+  if (!succeeded) throw new Error(message);
+}
+
+export function KeyView({ name }) {
+  const query = useQuery(async () => (await read(keyRange(name))).kvs[0] ?? null, [], LIVE);
+  const [editing, setEditing] = useState(false);
+  const idle = query.data && !editing;
+  return html`
+    <header>
+      <${Breadcrumbs} page="keys" path=${name} />
+      <div class="actions">
+        <a class="button" href=${link('history', { key: name })}>History</a>
+        <button disabled=${!idle} onClick=${() => setEditing(true)}>Edit</button>
+        <${DialogButton} label="Delete" class="risky" disabled=${!idle}>${close => html`<${DeleteDialog} current=${query.data} onClose=${close} />`}<//>
+      </div>
+    </header>
+    <${Loaded} query=${query}>${kv => editing ? html`<${Editor} current=${kv} onClose=${() => setEditing(false)} />`
+      : kv ? html`<${Viewer} kv=${kv} />`
+      : html`<${Empty} title="This key does not exist">If it was deleted, its history can restore it.<//>`}<//>`;
+}
+
+function Viewer({ kv }) {
+  const { format, kubernetes } = useMemo(() => describe(kv.value), [kv.value]);
+  const [chosen, choose] = useState();
+  const view = VIEWS[format].includes(chosen) ? chosen : format;
+  return html`
+    <dl class="facts">
+      <div><dt>Size</dt><dd>${size(kv.value.length)}</dd></div>
+      <div><dt>Version</dt><dd>${count(kv.version)}</dd></div>
+      <div><dt>Create revision</dt><dd>${count(kv.create_revision)}</dd></div>
+      <div><dt>Mod revision</dt><dd>${count(kv.mod_revision)}</dd></div>
+      ${kv.lease && html`<div><dt>Lease</dt><dd><a class="mono" href=${link('leases')}>${hexId(kv.lease)}</a></dd></div>`}
+      ${kubernetes && html`<div><dt>Kubernetes</dt><dd><${Badge} tone="accent">${kubernetes}<//></dd></div>`}
+      <div class="segments">${VIEWS[format].map(name => html`
+        <button aria-pressed=${String(name === view)} onClick=${() => choose(name)}>${name === 'Binary' ? 'Hex' : name}</button>`)}</div>
+    </dl>
+    <${Value} bytes=${kv.value} format=${view} />`;
+}
+
+/** A textarea turns all line ends into \n. Text whose line ends could not be restored is edited as hex, like binary data. */
+function codecFor(bytes) {
+  const text = asText(bytes);
+  const lineEnd = text?.includes('\r\n') ? '\r\n' : '\n';
+  const encode = draft => utf8(draft.replaceAll('\n', lineEnd));
+  const draft = text?.replace(/\r\n?/g, '\n');
+  return text !== null && encode(draft) === bytes ? { draft, encode } : { draft: toHex(bytes), encode: parseHex, hex: true };
+}
+
+function Editor({ current, onClose }) {
+  const [{ key }] = useState(current);
+  const [base, setBase] = useState(current);
+  const codec = useMemo(() => codecFor(current.value), []);
+  const [draft, setDraft] = useState(codec.draft);
+  const area = useRef();
+  useLayoutEffect(() => area.current.focus(), []);
+  const save = useAction(async () => {
+    const put = { key: btoa(key), value: btoa(codec.encode(draft)), ignore_lease: Boolean(base?.lease) };
+    await compareAndSet(key, base?.mod_revision ?? 0, { request_put: put }, 'Not saved: the key has changed since you began to edit.');
+    onClose();
+  });
+  function onKeyDown(event) {
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) save.run(event);
+    if (event.key === 'Escape' && draft === codec.draft) onClose();
+  }
+  return html`<form class="editor" onSubmit=${save.run}>
+    ${current?.mod_revision !== base?.mod_revision && !save.busy && html`
+      <p class="notice warn">
+        Somebody has ${current ? 'changed' : 'deleted'} this key meanwhile.
+        <button type="button" onClick=${() => setBase(current)}>Keep my version</button>
+      </p>
+      <${Diff} before=${base?.value} after=${current?.value} />`}
+    <textarea ref=${area} aria-label="Value" rows="18" spellcheck=${false} value=${draft} onInput=${event => setDraft(event.target.value)} onKeyDown=${onKeyDown} />
+    <${ErrorNotice} error=${save.error} />
+    <div class="actions">
+      <button class="primary" disabled=${save.busy}>Save</button>
+      <button type="button" onClick=${onClose}>Cancel</button>
+      <span class="muted">${codec.hex && 'The value is in hex. '}Ctrl+Enter saves, unless somebody else has changed the key.</span>
+    </div>
+  </form>`;
+}
+
+function DeleteDialog({ current, onClose }) {
+  const [{ key, mod_revision }] = useState(current);
+  const remove = () => compareAndSet(key, mod_revision, { request_delete_range: { key: btoa(key) } }, 'Not deleted: the key has changed meanwhile.');
+  return html`<${Dialog} title="Delete this key?" action="Delete key" danger onConfirm=${remove} onClose=${onClose}>
+    <p>This deletes <b class="mono">${showKey(key)}</b>. You can undo it in History until the next compaction.</p>
+  <//>`;
+}
+
+export function NewKeyDialog({ folder, onClose }) {
+  const [name, setName] = useState(showKey(folder));
+  async function create({ value }) {
+    const key = parseKey(name);
+    await compareAndSet(key, 0, { request_put: { key: btoa(key), value: btoa(utf8(value)) } }, 'This key exists already.');
+    go('keys', { key });
+  }
+  return html`<${Dialog} title="New key" action="Create" onConfirm=${create} onClose=${onClose}>
+    <label>Key<input class="mono" name="key" required value=${name} onInput=${event => setName(event.target.value)} /></label>
+    <label>Value<textarea name="value" rows="8" spellcheck=${false} /></label>
+  <//>`;
+}

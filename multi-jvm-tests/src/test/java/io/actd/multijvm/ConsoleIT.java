@@ -1,0 +1,432 @@
+package io.actd.multijvm;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Browser;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.openqa.selenium.Keys;
+
+/** Drives the web console in one Chromium: on a follower of three members, over TLS, with authentication enabled. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleIT {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+
+    @RegisterExtension
+    static final Servers servers = new Servers();
+
+    private static List<ServerProcess> members;
+    private static ServerProcess follower;
+    private static String console;
+    private static String rootToken = "";
+    private static String user = "";
+    private static Path files;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        if (!Browser.isInstalled()) return;
+        files = servers.newDirectory();
+        var cluster = new SecureCluster(servers, servers.newDirectory());
+        members = cluster.start("--client-cert-auth=false", "--trusted-ca-file=", "--bcrypt-cost=4");
+        browser = new Browser(files);
+        follower = members.getFirst();
+        if (leader() == follower) follower = members.getLast();
+        console = cluster.endpoints().get(members.indexOf(follower)) + "/ui/";
+        for (var name : List.of("root", "alice")) {
+            call("auth/user/add", "{'name':'%s','password':'secret'}".formatted(name));
+            call("auth/role/add", "{'name':'%s'}".formatted(name));
+            call("auth/user/grant", "{'user':'%s','role':'%s'}".formatted(name, name));
+        }
+        call("auth/role/grant", "{'name':'alice','perm':{'key':'%s','range_end':'%s'}}", "team/", "team0");
+        call("auth/enable", "{}");
+        rootToken = call("auth/authenticate", "{'name':'root','password':'secret'}")
+                .path("token")
+                .asText();
+    }
+
+    /** Not in {@link #start}, so that the report names each skipped test. */
+    @BeforeEach
+    void requireBrowser() {
+        assumeTrue(browser != null, "Chromium is not installed: chromium and chromedriver must be on the PATH");
+    }
+
+    @AfterEach
+    void checkBrowserLog() {
+        if (browser != null) assertEquals(List.of(), browser.errors());
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) browser.close();
+    }
+
+    @Test
+    void overview_showsHealthMembersAndCharts() throws Exception {
+        open("overview");
+        browser.sees("#health", "Healthy: " + name(leader()) + " leads, 3 of 3", "1 member may still fail");
+        browser.sees("#members tr", name(follower), "this one", "Follower", "Reachable");
+        put("overview", "");
+        browser.sees(".chart:has(canvas)", "Mean latency", " ms");
+
+        var id = call("maintenance/status", "{}").at("/header/member_id").asText();
+        call("maintenance/alarm", "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
+        try {
+            browser.sees(".notice", "NOSPACE " + name(follower));
+        } finally {
+            call("maintenance/alarm", "{'action':'DEACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
+        }
+    }
+
+    @Test
+    void largeFolder_isPagedAndSearchedWithTheKeyboard() throws Exception {
+        var puts = IntStream.range(100, 220)
+                .mapToObj(i -> "{'request_put':{'key':'" + base64("many/k" + i) + "'}}")
+                .collect(Collectors.joining(","));
+        call("kv/txn", "{'success':[" + puts + "]}");
+        open("keys?prefix=many/");
+        browser.sees(".tree", "many/ 120", "k199 Show more");
+        browser.click("[role=treeitem]", "Show more");
+        browser.click("[role=treeitem]", "k219");
+        browser.press(Keys.ARROW_UP, Keys.ENTER);
+        browser.sees("#detail", "many/k218", "The value is empty");
+
+        browser.press("/", "K21", Keys.ENTER);
+        browser.sees("#detail table", "many/k210", "many/k219");
+        assertEquals(10, browser.texts("#detail tr").size());
+    }
+
+    @Test
+    void values_areShownByTypeAndLive() throws Exception {
+        put("types/json", "{\"id\":12345678901234567890}");
+        put("types/\u00ff", "k8s\0\n\t\n\2v1\u0012\3Pod");
+        open("keys?key=types/json");
+        browser.sees(".value", "{ \"id\": 12345678901234567890 }");
+        put("types/json", "changed");
+        browser.sees(".value", "changed");
+        browser.click("[role=treeitem]", "\\xff");
+        browser.sees("#detail", "v1 Pod", "6b 38 73 00");
+    }
+
+    @Test
+    void keyChangedDuringAnEdit_isOverwrittenOnlyOnRequest() throws Exception {
+        call("lease/grant", "{'ID':1,'TTL':600}");
+        put("edit/a", "first", 1);
+        open("keys?key=edit/a");
+        browser.click("button", "Edit");
+        browser.type("textarea", "mine");
+        put("edit/a", "theirs", 1);
+        browser.click("button", "Save");
+        browser.sees(".editor", "Not saved", "theirs");
+        assertEquals("theirs", get("edit/a"));
+
+        browser.click("button", "Keep my version");
+        browser.click("button", "Save");
+        browser.sees("#detail:has(.value)", "mine", "Lease 1");
+    }
+
+    @Test
+    void exportedFolder_isRestoredByImportAfterADelete() throws Exception {
+        put("move/a", "\0\u00ff");
+        open("keys?prefix=move/");
+        browser.click("button", "New key");
+        browser.type("dialog input", "move/b");
+        browser.click("dialog button", "Create");
+        browser.click(".breadcrumbs a", "move/");
+        browser.click("button", "Export");
+        var export = files.resolve("actd-"
+                + call("maintenance/status", "{}").at("/header/revision").asText() + ".json");
+        Await.until(
+                "the download", Duration.ofSeconds(30), () -> export.toFile().length() > 0);
+
+        browser.click("button", "Delete");
+        browser.press(Keys.ESCAPE);
+        browser.seesNo("dialog");
+        assertEquals("\0\u00ff", get("move/a"));
+        browser.click("button", "Delete");
+        browser.click("dialog button", "Delete 2 keys");
+        browser.sees("#detail", "No keys here");
+
+        browser.click("button", "Import");
+        browser.send(
+                "dialog input",
+                Files.writeString(files.resolve("bad.json"), "[]").toString());
+        browser.sees("dialog", "not an export");
+        browser.send("dialog input", export.toString());
+        browser.click("dialog button", "Import 2 keys");
+        browser.sees("#detail", "move/a", "move/b");
+        assertEquals("\0\u00ff", get("move/a"));
+    }
+
+    @Test
+    void usage_showsSizesHotKeysAndQuotas() throws Exception {
+        put("fill/big/a", "x".repeat(4990));
+        put("fill/a", "x");
+        open("usage?prefix=fill/");
+        browser.sees("#prefixes tbody tr:first-child", "fill/big/", "5 kB");
+        browser.sees("#hot-keys", "fill/a");
+        browser.click("#prefixes a", "fill/big/");
+        browser.sees("#prefixes", "fill/big/a");
+        browser.click("button", "Set quota");
+        browser.type("dialog [name=keys]", "4" + Keys.ENTER);
+        browser.sees("#quotas tr", "fill/big/", "1 of 4", "25%");
+    }
+
+    @Test
+    void history_showsDiffsAndUndoesAfterAPreview() throws Exception {
+        put("past/mode", "safe");
+        put("past/limit", "50");
+        put("past/limit", "5000");
+        call("kv/deleterange", "{'key':'%s'}", "past/mode");
+        var minute = Instant.now().truncatedTo(ChronoUnit.MINUTES);
+        open("history?prefix=past/&from=" + minute.plusSeconds(600));
+        browser.sees(".empty", "No changes");
+        open("history?prefix=past/&from=" + minute.minusSeconds(600) + "&to=" + minute);
+        browser.sees(".timeline li", "Deleted past/mode", "safe");
+        browser.sees(".timeline li:nth-child(2) ins", "5000");
+
+        browser.click(".timeline li:nth-child(2) button", "Undo all since");
+        browser.sees("dialog", "1 to create, 1 to update, 0 to delete");
+        put("past/limit", "7");
+        browser.click("dialog button", "Change 2 keys");
+        browser.sees("dialog", "has changed since the preview");
+        browser.click("dialog button", "Cancel");
+
+        browser.click(".timeline li:nth-child(3) button", "Undo all since");
+        browser.click("dialog button", "Change 2 keys");
+        browser.seesNo("dialog");
+        assertEquals(List.of("50", "safe"), List.of(get("past/limit"), get("past/mode")));
+    }
+
+    @Test
+    void revokedHolder_passesTheLockToItsWaiter() throws Exception {
+        // A JavaScript number cannot tell these IDs apart.
+        for (long lease : new long[] {0x7000000000000001L, 0x7000000000000002L}) {
+            call("lease/grant", "{'ID':'" + lease + "','TTL':600}");
+            put("locks/job/" + Long.toHexString(lease), "", lease);
+        }
+        open("leases");
+        browser.sees("#locks tr", "locks/job/7000000000000001", " min ", " 1 Revoke");
+        browser.click("#locks button", "Revoke");
+        browser.click("dialog button", "Revoke lease");
+        browser.sees("#locks tr", "locks/job/7000000000000002", " 0 Revoke");
+    }
+
+    @Test
+    void services_showPassingCriticalAndInvalidInstances() throws Exception {
+        put("/services/web/10.0.0.1:80", "{\"Op\":0,\"Addr\":\"10.0.0.1:80\"}");
+        put("/services/web/bad", "{\"Addr\":{}}");
+        put("/health/checks/web/10.0.0.2:80", "{\"type\":\"tcp\"}");
+        put("/health/status/web/10.0.0.2:80", "{\"status\":\"critical\",\"output\":\"refused\",\"since\":1}");
+        open("services");
+        browser.sees(".service", "web 1 of 3 up", "10.0.0.1:80 Registered", "bad Invalid record");
+        browser.sees(".service tr", "10.0.0.2:80 Critical TCP", "refused");
+    }
+
+    @Test
+    void access_showsWhoMayUseAKey() {
+        open("access");
+        browser.sees("#users", "alice alice Read team/*", "root root Read and write all keys");
+        browser.type("[type=search]", "other");
+        browser.seesNo("#users tbody tr:nth-child(2)");
+        browser.sees("#users tbody tr", "root");
+    }
+
+    @Test
+    void userWithOnePrefix_startsThereAndCannotWrite() throws Exception {
+        put("team/a", "ours");
+        put("secret", "theirs");
+        open("alice", "keys");
+        browser.click("[role=treeitem]", "a");
+        browser.click("button", "Delete");
+        browser.click("dialog button", "Delete key");
+        browser.sees("dialog", "permission denied");
+        assertFalse(browser.texts(".tree").getFirst().contains("secret"));
+        for (var page : List.of("usage", "history")) {
+            open("alice", page);
+            browser.sees("main", "Your prefixes", "team/a");
+        }
+        open("alice", "access");
+        browser.sees("#roles", "team/*");
+        open("alice", "keys?key=secret");
+        browser.sees("#detail", "Permission denied");
+    }
+
+    @Test
+    void markupInKeysAndValues_isShownAsText() throws Exception {
+        call("lease/grant", "{'ID':2,'TTL':600}");
+        put("xss/" + MARKUP, MARKUP, 2);
+        put("/services/xss/a", "{\"Addr\":\"" + MARKUP + "\"}");
+        for (var page :
+                List.of("keys?prefix=xss/", "keys?search=onerror", "history?prefix=xss/", "leases", "services")) {
+            open(page);
+            browser.sees("main", MARKUP);
+            browser.seesNo("main img, main script");
+        }
+        open("keys?prefix=xss/");
+        browser.click("#detail a", "xss/<img");
+        browser.sees(".value", MARKUP);
+        browser.seesNo("main img, main script");
+    }
+
+    @Test
+    void injectedHtmlOrRequestToAnotherHost_isBlocked() {
+        open("overview");
+        var inject = "try { document.createElement('p').innerHTML = '<b>' } catch (e) { return e.name }";
+        assertEquals("TypeError", browser.script(inject));
+        var request = "return fetch(arguments[0], {mode: 'no-cors'}).then(() => 'sent', () => 'blocked')";
+        assertEquals("blocked", browser.script(request, "http://" + follower.endpoint() + "/version"));
+        assertTrue(browser.errors().toString().contains("connect-src"));
+    }
+
+    @Test
+    void memberWithoutAuthentication_needsNoLoginAndLogsItsUrl() throws Exception {
+        var member = servers.start();
+        assertTrue(Files.readString(member.logFile()).contains("http://" + member.endpoint() + "/ui/"));
+        browser.open("http://" + member.endpoint());
+        browser.sees("#health", "Healthy", "no member may fail");
+        var background = "return getComputedStyle(document.body).backgroundColor";
+        var light = browser.script(background);
+        browser.click("button", "Theme");
+        assertNotEquals(light, browser.script(background));
+        browser.click("nav a", "Keys");
+        browser.sees("#detail", "No keys here");
+        member.close();
+    }
+
+    @Test
+    void disabledConsole_isNeitherServedNorLogged() throws Exception {
+        var member = servers.start("--enable-console=false");
+        browser.open("http://" + member.endpoint() + "/ui/");
+        browser.sees("body", "404 page not found");
+        assertFalse(Files.readString(member.logFile()).contains("/ui/"));
+        member.close();
+    }
+
+    /** Runs last, because it destroys the cluster. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void membersKilledOneByOne_areReportedWhileKeysStayReadable() throws Exception {
+        put("failover", "before");
+        open("overview");
+        browser.sees("#health", "Healthy");
+        var leader = leader();
+        var other = members.stream()
+                .filter(member -> member != leader && member != follower)
+                .findFirst()
+                .orElseThrow();
+        var victim = leader == follower ? other : leader;
+        victim.kill9();
+        browser.sees("#health", "Degraded", "2 of 3", "no member may fail");
+        browser.sees("#members tr", name(victim), "Follower", "Unreachable");
+        open("keys?key=failover");
+        browser.click("button", "Edit");
+        browser.type("textarea", "after" + Keys.chord(Keys.CONTROL, Keys.ENTER));
+        browser.sees(".value", "after");
+
+        members.stream()
+                .filter(member -> member != follower && member.isAlive())
+                .forEach(ServerProcess::kill9);
+        browser.sees("#banner", "no leader");
+        open("overview");
+        browser.sees("#health", "No quorum: 1 of 3");
+        open("history?key=failover");
+        browser.sees(".timeline del", "before");
+        browser.click(".timeline a", "failover");
+        browser.sees(".split", "failover", "after");
+
+        follower.kill9();
+        browser.sees("#banner", "does not respond", "Open " + name(victim));
+    }
+
+    private static void open(String page) {
+        open("root", page);
+    }
+
+    /** Follows a link to a page, logged in as the user. */
+    private static void open(String name, String page) {
+        browser.open(console + "#/" + page);
+        if (name.equals(user)) return;
+        if (!user.isEmpty()) browser.click("button", "Log out");
+        browser.type(".login [name=user]", name);
+        browser.type(".login [name=password]", "secret" + Keys.ENTER);
+        browser.sees("nav", "Log out " + name);
+        user = name;
+    }
+
+    private static String name(ServerProcess member) {
+        return "m" + (members.indexOf(member) + 1);
+    }
+
+    private static ServerProcess leader() throws Exception {
+        var status = call("actd/status", "{}");
+        for (var member : status.findValues("member")) {
+            if (member.path("ID").equals(status.path("leader")))
+                return members.get(Integer.parseInt(member.path("name").asText().substring(1)) - 1);
+        }
+        throw new AssertionError("no leader: " + status);
+    }
+
+    private static void put(String key, String value) throws Exception {
+        put(key, value, 0);
+    }
+
+    private static void put(String key, String value, long lease) throws Exception {
+        call("kv/put", "{'key':'%s','value':'%s','lease':'" + lease + "'}", key, value);
+    }
+
+    private static String get(String key) throws Exception {
+        var value = call("kv/range", "{'key':'%s'}", key).at("/kvs/0/value").asText();
+        return new String(Base64.getDecoder().decode(value), ISO_8859_1);
+    }
+
+    /** Calls the gateway as root. The request has single quotes, and a {@code %s} for each of the byte strings. */
+    private static JsonNode call(String path, String json, String... bytes) throws Exception {
+        var body = json.replace('\'', '"')
+                .formatted(Arrays.stream(bytes).map(ConsoleIT::base64).toArray());
+        var request = HttpRequest.newBuilder(URI.create("http://" + follower.endpoint() + "/v3/" + path))
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+        if (!rootToken.isEmpty()) request.header("Authorization", rootToken);
+        var response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertEquals(200, response.statusCode(), response.body());
+        return JSON.readTree(response.body());
+    }
+
+    private static String base64(String bytes) {
+        return Base64.getEncoder().encodeToString(bytes.getBytes(ISO_8859_1));
+    }
+}
