@@ -128,7 +128,7 @@ class SecurityTest {
                 "cert-file", dir.resolve("server.crt").toString(),
                 "key-file", dir.resolve("server.key").toString());
         try (var server = target.start(dir, "https://" + address, flags);
-                var store = Store.connect(Settings.of(address).withTls(tls))) {
+                var store = Store.connect(Settings.of(address).withTls(tls).withTimeout(Duration.ofSeconds(30)))) {
             store.put("a", "1");
         }
         var plain = Settings.of("http://" + address);
