@@ -18,6 +18,8 @@
     <!-- Reads PEM files, which Java does not; makes self-signed certificates. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency> <!-- parses IP addresses without DNS -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency> <!-- health checks -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <!-- OpenSSL for the client ports. Elsewhere the JDK's TLS is used. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>

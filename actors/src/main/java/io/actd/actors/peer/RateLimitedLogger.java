@@ -10,7 +10,7 @@ import org.slf4j.Logger;
  * Logs at most one warning per subject and minute, with the number of suppressed ones. Remembers the last
  * {@value #MAX_SUBJECTS} subjects. Thread-safe.
  */
-final class RateLimitedLogger {
+public final class RateLimitedLogger {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MAX_SUBJECTS = 64;
 
@@ -23,13 +23,14 @@ final class RateLimitedLogger {
     private final Clock clock;
     private final Map<String, Subject> subjects = new LinkedHashMap<>();
 
-    RateLimitedLogger(Logger log, Clock clock) {
+    /** Creates a logger that writes to {@code log}. */
+    public RateLimitedLogger(Logger log, Clock clock) {
         this.log = log;
         this.clock = clock;
     }
 
     /** Logs the text, unless a warning about this subject was logged within the last minute. */
-    synchronized void warn(String subject, String text) {
+    public synchronized void warn(String subject, String text) {
         long now = clock.nanoTime();
         var known = subjects.get(subject);
         if (known != null && now - known.loggedNanos < INTERVAL_NANOS) {

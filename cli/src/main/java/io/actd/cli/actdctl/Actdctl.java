@@ -72,6 +72,7 @@ public final class Actdctl implements Runnable {
         COMMANDS.put("lease", LeaseCommands::new);
         COMMANDS.put("lock", LockCommand::new);
         COMMANDS.put("elect", ElectCommand::new);
+        COMMANDS.put("service", ServiceCommands::new);
         COMMANDS.put("member", MemberCommands::new);
         COMMANDS.put("endpoint", EndpointCommands::new);
         COMMANDS.put("move-leader", MoveLeaderCommand::new);

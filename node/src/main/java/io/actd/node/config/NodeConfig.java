@@ -10,6 +10,7 @@ import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
+import io.actd.node.health.Network;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
@@ -142,8 +143,9 @@ public record NodeConfig(
      *
      * @param prefix the key prefix of service instances; ends with a slash
      * @param dns empty if DNS is disabled
+     * @param checkNetworks the networks that health checks may probe; empty if they are off
      */
-    public record Services(String prefix, Optional<DnsFlags> dns) {}
+    public record Services(String prefix, Optional<DnsFlags> dns, List<Network> checkNetworks) {}
 
     /**
      * TLS for clients and peers, authentication and auditing.

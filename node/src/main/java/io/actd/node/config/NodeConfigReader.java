@@ -19,11 +19,13 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
+import io.actd.node.health.Network;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,7 +58,7 @@ final class NodeConfigReader {
                 raft(),
                 storage,
                 api(),
-                new Services(flags.text("service-prefix"), DnsFlags.of(flags)),
+                new Services(flags.text("service-prefix"), DnsFlags.of(flags), checkNetworks()),
                 SecurityFlags.read(flags),
                 observability(),
                 flags.gates());
@@ -136,6 +138,21 @@ final class NodeConfigReader {
                         Set.copyOf(flags.list("host-whitelist"))),
                 orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),
                 flags.bool("learner-linearizable-reads"));
+    }
+
+    private List<Network> checkNetworks() throws ConfigException {
+        var networks = new ArrayList<Network>();
+        for (var cidr : flags.list("health-check-networks")) {
+            try {
+                networks.add(Network.parse(cidr.strip()));
+            } catch (IllegalArgumentException e) {
+                throw new ConfigException(
+                        "--health-check-networks: \"" + cidr + "\" is not a network such as 10.0.0.0/8");
+            }
+        }
+        if (!networks.isEmpty() && flags.text("service-prefix").startsWith("/health/"))
+            throw new ConfigException("--service-prefix must be outside /health/, which health checks use");
+        return List.copyOf(networks);
     }
 
     private Observability observability() {

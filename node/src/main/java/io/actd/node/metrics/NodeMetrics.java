@@ -6,6 +6,7 @@ import io.actd.actors.peer.PeerMetrics;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.dns.DnsMetrics;
+import io.actd.node.health.CheckMetrics;
 import io.actd.node.tracing.Tracing;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,11 @@ public final class NodeMetrics {
     /** Returns the recorder for the API layer, which also renders {@code /metrics}. */
     public ApiMetrics api() {
         return api;
+    }
+
+    /** Registers the metrics of health checks, and returns their recorder. Call it at most once. */
+    public CheckMetrics registerHealthChecks() {
+        return new CheckMeters(registry);
     }
 
     /** Flushes pending spans and stops the span exporter, if any. */

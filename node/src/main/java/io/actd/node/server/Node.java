@@ -13,6 +13,7 @@ import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.health.HealthChecker;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
 import io.actd.persistence.backend.BackendFactory;
@@ -227,8 +228,21 @@ public final class Node {
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         addShutdownTasks(openedMember, clients);
+        startHealthChecks(openedMember);
         host.beforeServing(this::stop);
         listeners.openClients(clients);
+    }
+
+    private void startHealthChecks(MemberApi member) {
+        var services = config.services();
+        if (services.checkNetworks().isEmpty()) return;
+        HealthChecker.start(
+                system,
+                member,
+                services.prefix(),
+                services.checkNetworks(),
+                environment,
+                metrics.registerHealthChecks());
     }
 
     /** The new start reads the marker, and either rejoins the existing cluster or fails with advice for the operator. */

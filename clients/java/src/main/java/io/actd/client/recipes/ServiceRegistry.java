@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
 /**
  * Registers and looks up service addresses. An address stays registered as long as its process is alive. Keys and
  * values have the format of etcd's Go package {@code naming}, so Go gRPC clients can resolve {@code etcd:///SERVICE}.
+ *
+ * <p>The name of a service is the prefix of its keys. To share instances with {@code actdctl service}, health checks and DNS,
+ * include the members' {@code --service-prefix}: {@code addresses("/services/web")}.
  */
 public final class ServiceRegistry implements AutoCloseable {
     private static final Pattern PLAIN = Pattern.compile("[^\"\\\\/\\p{Cntrl}]+");

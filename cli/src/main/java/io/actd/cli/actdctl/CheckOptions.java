@@ -1,0 +1,114 @@
+package io.actd.cli.actdctl;
+
+import static io.actd.cli.common.CommandException.badArguments;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The flags of {@code service register} that define a health check. */
+final class CheckOptions {
+    private static final Pattern ADDRESS = Pattern.compile("(?:[\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):(\\d{1,5})");
+    private static final Pattern URL = Pattern.compile("(https?)://([^/?#]+?)(:\\d+)?(/.*)?");
+
+    @Option(names = "--http", paramLabel = "PATH|URL", description = "checks that a GET has the status 2xx")
+    @Nullable
+    String http;
+
+    @Option(names = "--tcp", description = "checks that a connection is accepted")
+    boolean tcp;
+
+    @Option(names = "--grpc", description = "checks that the standard gRPC health service reports SERVING")
+    boolean grpc;
+
+    @Option(names = "--grpc-service", description = "service to ask about (default: the whole server)")
+    @Nullable
+    String grpcService;
+
+    @Option(names = "--target", description = "HOST:PORT to probe (default: the instance's address)")
+    @Nullable
+    String target;
+
+    @Option(names = "--tls", description = "probes over TLS")
+    boolean tls;
+
+    @Option(names = "--tls-skip-verify", description = "probes over TLS, and accepts any certificate")
+    boolean tlsSkipVerify;
+
+    @Option(names = "--interval", description = "time between probes, at least 1s (default 10s)")
+    @Nullable
+    String interval;
+
+    @Option(names = "--timeout", description = "timeout of a probe, at most 30s (default 5s)")
+    @Nullable
+    String timeout;
+
+    @Option(names = "--success-threshold", description = "consecutive passes that publish the instance (default 1)")
+    @Nullable
+    Integer successThreshold;
+
+    @Option(names = "--failure-threshold", description = "consecutive failures that withdraw it (default 3)")
+    @Nullable
+    Integer failureThreshold;
+
+    /** Returns the check's definition, or null if the flags define no check. */
+    @Nullable
+    ObjectNode toJson() {
+        var json = JsonNodeFactory.instance.objectNode();
+        if (Stream.of(http != null, tcp, grpc).filter(given -> given).count() > 1)
+            throw badArguments("--http, --tcp and --grpc exclude each other");
+        if (grpcService != null && !grpc) throw badArguments("--grpc-service needs --grpc");
+        if (tcp && (tls || tlsSkipVerify)) throw badArguments("TLS needs --http or --grpc");
+        if (http != null) putHttp(json.put("type", "http"), http);
+        else if (tcp || grpc) json.put("type", tcp ? "tcp" : "grpc");
+        if (grpcService != null) json.put("service", grpcService);
+        if (target != null) json.put("target", requireAddress(target));
+        if (tls || tlsSkipVerify) json.put("tls", true);
+        if (tlsSkipVerify) json.put("tls_skip_verify", true);
+        if (interval != null) putDuration(json, "interval", interval, "1s", "24h");
+        if (timeout != null) putDuration(json, "timeout", timeout, "10ms", "30s");
+        if (successThreshold != null) putThreshold(json, "success", successThreshold);
+        if (failureThreshold != null) putThreshold(json, "failure", failureThreshold);
+        if (json.isEmpty()) return null;
+        if (!json.has("type")) throw badArguments("the flags of a check need --http, --tcp or --grpc");
+        return json;
+    }
+
+    static String requireAddress(String text) {
+        var address = ADDRESS.matcher(text);
+        int port = address.matches() ? Integer.parseInt(address.group(1)) : 0;
+        if (port < 1 || port > 65_535) throw badArguments(GoText.quote(text) + " is not HOST:PORT");
+        return text;
+    }
+
+    private void putHttp(ObjectNode json, String pathOrUrl) {
+        var url = URL.matcher(pathOrUrl);
+        if (pathOrUrl.startsWith("/")) {
+            json.put("path", pathOrUrl);
+        } else if (url.matches() && target == null) {
+            boolean secure = url.group(1).equals("https");
+            var port = url.group(3) != null ? url.group(3) : secure ? ":443" : ":80";
+            json.put("path", url.group(4) == null ? "/" : url.group(4));
+            json.put("target", requireAddress(url.group(2) + port));
+            if (secure) json.put("tls", true);
+        } else {
+            throw badArguments("--http takes a path such as /health or, without --target, a URL");
+        }
+    }
+
+    private static void putDuration(ObjectNode json, String field, String text, String min, String max) {
+        Duration duration = GoText.duration("--" + field, text);
+        if (duration.compareTo(GoText.duration(field, min)) < 0 || duration.compareTo(GoText.duration(field, max)) > 0)
+            throw badArguments("--" + field + " must be from " + min + " to " + max);
+        json.put(field, text);
+    }
+
+    private static void putThreshold(ObjectNode json, String kind, int count) {
+        if (count < 1 || count > 100) throw badArguments("--" + kind + "-threshold must be from 1 to 100");
+        json.put(kind + "_threshold", count);
+    }
+}

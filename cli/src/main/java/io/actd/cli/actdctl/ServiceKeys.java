@@ -1,0 +1,170 @@
+package io.actd.cli.actdctl;
+
+import static io.actd.cli.actdctl.ClientCommand.bytes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.protobuf.ByteString;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of service instances and their health checks, which all end with the id {@code NAME/HOST:PORT}. Each prefix
+ * gets its own request, because a user may have permissions for only some of them.
+ *
+ * @param prefix the prefix of the instance keys
+ */
+record ServiceKeys(ClientCommand command, String prefix) {
+    static final String CHECKS = "/health/checks/";
+    private static final String STATUSES = "/health/status/";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /**
+     * An instance with the state of its check.
+     *
+     * @param published whether its key exists, so that DNS and clients find it
+     * @param check the type of its check; empty if it has none
+     * @param status passing, critical, pending or unchecked; unknown if the user may not read it
+     * @param sinceMillis 0 if the check has no state
+     * @param current whether the state was written after the last change of the check
+     */
+    record Instance(
+            String service,
+            String address,
+            boolean published,
+            long lease,
+            String check,
+            String status,
+            String output,
+            long sinceMillis,
+            boolean current) {
+        boolean isPending() {
+            return status.equals("pending");
+        }
+
+        /** Whether waiting would tell no more about a check that was just registered. */
+        boolean isSettled() {
+            return status.equals("passing") || (current && !output.equals("not probed yet"));
+        }
+    }
+
+    void put(String keyPrefix, String id, JsonNode value, long lease) {
+        var request = PutRequest.newBuilder()
+                .setKey(bytes(keyPrefix + id))
+                .setValue(ByteString.copyFromUtf8(value.toString()))
+                .setLease(lease);
+        command.call(KVGrpc.getPutMethod(), request.build());
+    }
+
+    /** Returns whether the key was deleted. */
+    boolean deleteIfPermitted(String keyPrefix, String id) {
+        return ifPermitted(() -> delete(keyPrefix, id)).orElse(false);
+    }
+
+    /**
+     * Deletes the check first, so that the leader cannot publish the instance again. The leader deletes the other keys if
+     * the user may not. Returns whether anything was registered.
+     */
+    boolean remove(String id) {
+        if (!deleteIfPermitted(CHECKS, id)) return delete(prefix, id);
+        // The leader needs the status key to recognize the instance key.
+        if (ifPermitted(() -> delete(prefix, id)).isPresent()) deleteIfPermitted(STATUSES, id);
+        return true;
+    }
+
+    /** Returns the instances whose ids have this prefix, in order. */
+    List<Instance> instances(String idPrefix) {
+        var published = read(prefix, idPrefix, true);
+        var checks = ifPermitted(() -> read(CHECKS, idPrefix, true));
+        var statuses = ifPermitted(() -> read(STATUSES, idPrefix, true));
+        var ids = new TreeSet<>(published.keySet());
+        checks.ifPresent(found -> ids.addAll(found.keySet()));
+        return ids.stream()
+                .map(id -> join(
+                        id,
+                        published.get(id),
+                        checks.orElse(Map.of()).get(id),
+                        statuses.orElse(Map.of()).get(id),
+                        checks.isPresent() && statuses.isPresent()))
+                .toList();
+    }
+
+    /** Returns the state of one check, without reading the instance key. */
+    Instance instance(String id) {
+        var check = read(CHECKS, id, false).get(id);
+        return join(id, null, check, read(STATUSES, id, false).get(id), true);
+    }
+
+    private static Instance join(
+            String id,
+            @Nullable KeyValue published,
+            @Nullable KeyValue check,
+            @Nullable KeyValue status,
+            boolean readable) {
+        // The status may be left over from an earlier check of this instance.
+        var own =
+                check != null && status != null && status.getModRevision() > check.getCreateRevision() ? status : null;
+        var state = json(own);
+        var withoutState = !readable ? "unknown" : check == null ? "unchecked" : "pending";
+        int slash = id.lastIndexOf('/');
+        return new Instance(
+                id.substring(0, Math.max(slash, 0)),
+                id.substring(slash + 1),
+                published != null,
+                check != null ? check.getLease() : published != null ? published.getLease() : 0,
+                check == null ? "" : json(check).path("type").asText("invalid"),
+                state.path("status").asText(withoutState),
+                state.path("output").asText(),
+                state.path("since").asLong(),
+                check != null && own != null && own.getModRevision() > check.getModRevision());
+    }
+
+    private Map<String, KeyValue> read(String keyPrefix, String id, boolean asPrefix) {
+        var key = bytes(keyPrefix + id);
+        var request = RangeRequest.newBuilder().setKey(key);
+        if (asPrefix) request.setRangeEnd(ClientCommand.prefixEnd(key));
+        var found = new TreeMap<String, KeyValue>();
+        for (var keyValue :
+                command.call(KVGrpc.getRangeMethod(), request.build()).getKvsList())
+            found.put(keyValue.getKey().substring(bytes(keyPrefix).size()).toStringUtf8(), keyValue);
+        return found;
+    }
+
+    private boolean delete(String keyPrefix, String id) {
+        var request = DeleteRangeRequest.newBuilder().setKey(bytes(keyPrefix + id));
+        return command.call(KVGrpc.getDeleteRangeMethod(), request.build()).getDeleted() > 0;
+    }
+
+    private static <T> Optional<T> ifPermitted(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (RpcException e) {
+            if (e.text().equals(EtcdError.PERMISSION_DENIED.text())) return Optional.empty();
+            throw e;
+        }
+    }
+
+    private static JsonNode json(@Nullable KeyValue keyValue) {
+        try {
+            return keyValue == null
+                    ? MissingNode.getInstance()
+                    : JSON.readTree(keyValue.getValue().toStringUtf8());
+        } catch (IOException e) {
+            return MissingNode.getInstance();
+        }
+    }
+}
