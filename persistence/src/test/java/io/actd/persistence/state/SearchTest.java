@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestReporter;
 
 /** Search, and the paging of a large store. */
 class SearchTest {
@@ -132,7 +131,7 @@ class SearchTest {
 
     @Tag("soak")
     @Test
-    void millionKeys_arePagedAndSearched(TestReporter reporter) {
+    void millionKeys_arePagedAndSearched() {
         for (int i = 0; i < 1_000_000; ) {
             var txn = TxnRequest.newBuilder();
             for (int end = i + 100; i < end; i++) txn.addSuccess(op(put("/flat/" + (1_000_000 + i), "")));
@@ -153,13 +152,10 @@ class SearchTest {
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
         assertEquals(1_000_000, children);
-        reporter.publishEntry(
-                "5000 pages of Usage",
-                Duration.ofNanos(System.nanoTime() - start).toString());
+        System.out.println("5000 pages of Usage took " + Duration.ofNanos(System.nanoTime() - start));
 
         start = System.nanoTime();
         assertEquals(List.of(List.of("/flat/1999999")), pages(search("/", "1999999")));
-        reporter.publishEntry(
-                "Search", Duration.ofNanos(System.nanoTime() - start).toString());
+        System.out.println("Search took " + Duration.ofNanos(System.nanoTime() - start));
     }
 }
