@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.Browser;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,6 +60,7 @@ class ConsoleIT {
 
     @BeforeAll
     static void start() throws Exception {
+        assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
         if (!Browser.isInstalled()) return;
         files = servers.newDirectory();
         var cluster = new SecureCluster(servers, servers.newDirectory());
@@ -240,10 +242,10 @@ class ConsoleIT {
             put("locks/job/" + Long.toHexString(lease), "", lease);
         }
         open("leases");
-        browser.sees("#locks tr", "locks/job/7000000000000001", " min ", " 1 Revoke");
+        browser.sees("#locks tr", "locks/job", "lease 7000000000000001", " min ", " 1 Revoke");
         browser.click("#locks button", "Revoke");
         browser.click("dialog button", "Revoke lease");
-        browser.sees("#locks tr", "locks/job/7000000000000002", " 0 Revoke");
+        browser.sees("#locks tr", "locks/job", "lease 7000000000000002", " 0 Revoke");
     }
 
     @Test
@@ -393,6 +395,7 @@ class ConsoleIT {
     }
 
     private static ServerProcess leader() throws Exception {
+        call("kv/range", "{'key':'%s'}", "ready"); // waits for a leader
         var status = call("actd/status", "{}");
         for (var member : status.findValues("member")) {
             if (member.path("ID").equals(status.path("leader")))

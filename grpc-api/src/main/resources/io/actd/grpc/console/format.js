@@ -16,7 +16,7 @@ export function duration(seconds = 0) {
   const [minutes, hours, days] = [60, 3600, 86400].map(unit => Math.floor(seconds / unit));
   if (days) return `${days} d ${hours % 24} h`;
   if (hours) return `${hours} h ${minutes % 60} min`;
-  return minutes ? `${minutes} min ${seconds % 60} s` : `${seconds} s`;
+  return minutes ? `${minutes} min${seconds % 60 ? ` ${seconds % 60} s` : ''}` : `${seconds} s`;
 }
 
 /** The local time as 2026-12-19T10:42:07. */

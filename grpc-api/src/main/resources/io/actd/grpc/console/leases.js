@@ -15,12 +15,14 @@ export function Leases() {
     <${PageHeader} title="Locks and leases" />
     <${Card} id="locks" title="Locks and elections">
       <${Paged} path="actd/leases" field="leases" request=${{ holders_only: true, limit: PAGE_SIZE }} refresh=${PERIODIC}>${leases => leases.length
-        ? html`<${Table} columns=${['Name', 'Type', 'Holder', 'Lease', 'Time left', '#Waiters', '']}>
+        ? html`<${Table} columns=${['Name', 'Type', 'Holder', 'Time left', '#Waiters', '']}>
           ${leases.flatMap(lease => (lease.locks ?? []).map(lock => html`<tr key=${lock.key}>
             <td><a class="mono" href=${link('keys', { prefix: fromBase64(lock.key).replace(/[^/]*$/, '') })}>${showKey(fromBase64(lock.name))}</a></td>
             <td><${Badge} tone=${lock.value && 'accent'}>${lock.value ? 'Election' : 'Lock'}<//></td>
-            <td>${lock.value ? html`<b class="mono">${showKey(fromBase64(lock.value))}</b>` : html`<${KeyLink} name=${fromBase64(lock.key)} />`}</td>
-            <td class="mono nowrap">${hexId(lease.ID)}</td>
+            <td class="mono">
+              ${lock.value && html`<b>${showKey(fromBase64(lock.value))}</b>, `}
+              <a class="nowrap" href=${link('keys', { key: fromBase64(lock.key) })}>lease ${hexId(lease.ID)}</a>
+            </td>
             <${TimeLeft} lease=${lease} />
             <td class="number">${count(lock.waiters)}</td>
             ${revoke(lease)}

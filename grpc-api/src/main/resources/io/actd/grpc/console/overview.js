@@ -42,7 +42,7 @@ const CHARTS = [
   { title: 'Mean fsync time', format: millis, value: meanMillis('fsync_seconds', 'fsyncs') },
   { title: 'Database size', format: size, value: now => Number(now.db_size ?? 0), note: ({ db_size_quota }) => db_size_quota > 0 && `of ${size(db_size_quota)}` },
   { title: 'Keys', format: count, whole: true, value: now => Number(now.keys ?? 0), note: ({ header }) => `at revision ${count(header.revision)}` },
-  { title: 'Elections', format: count, whole: true, value: now => Number(now.leader_changes ?? 0), note: ({ header }) => `term ${count(header.raft_term)}` },
+  { title: 'Elections', format: count, whole: true, value: now => Number(now.leader_changes ?? 0), note: ({ header }) => `since the start, now in term ${count(header.raft_term)}` },
 ];
 
 export function Overview() {
