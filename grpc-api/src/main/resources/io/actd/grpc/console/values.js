@@ -52,6 +52,7 @@ function protobufFields(bytes = '') {
   }
   for (let tag = varint(); tag % 8 === 2; tag = varint()) {
     const length = varint();
+    if (!(length <= bytes.length - at)) break; // also if it is not a number
     fields[tag >> 3] = bytes.slice(at, (at += length));
   }
   return fields;

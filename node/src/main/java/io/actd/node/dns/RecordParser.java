@@ -47,6 +47,7 @@ final class RecordParser {
     private static final int MAX_UINT16 = 0xffff;
     private static final int MAX_STRING_BYTES = 255;
     private static final int MAX_TEXT_BYTES = 4096;
+    private static final int MAX_PATH_CHARS = 512;
 
     /**
      * @param name a host name, or the name that the zone gives to an IP address
@@ -178,6 +179,8 @@ final class RecordParser {
     }
 
     private Name serviceName(String path) {
+        if (path.length() > MAX_PATH_CHARS)
+            throw new IllegalArgumentException("NAME/ADDRESS exceeds " + MAX_PATH_CHARS + " characters");
         var name = name(path.substring(0, Math.max(0, path.lastIndexOf('/'))), origin);
         if (name.equals(origin)) throw new IllegalArgumentException("the key does not end with NAME/ADDRESS");
         return unreserved(name);

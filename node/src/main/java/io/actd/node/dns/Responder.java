@@ -231,7 +231,9 @@ final class Responder {
                 var set = sets.get(type);
                 if (set == null) continue;
                 int recordBytes = RECORD_HEADER_BYTES + set.data().getFirst().size();
-                if (!reserve(target.length() - origin.length() + set.data().size() * recordBytes)) continue;
+                // A name beyond the first 16 KiB cannot be the target of a compression pointer, so each record may
+                // repeat it.
+                if (!reserve(set.data().size() * (target.length() - origin.length() + recordBytes))) continue;
                 for (var data : set.data()) response.addRecord(record(target, type, set, data), Section.ADDITIONAL);
             }
         }

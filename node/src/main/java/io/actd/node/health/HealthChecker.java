@@ -63,9 +63,12 @@ public final class HealthChecker {
 
     private record Removed(Outcome outcome) implements Command {}
 
-    private static final int MAX_CHECKS = 1000;
+    static final int MAX_CHECKS = 1000;
     private static final int MAX_ID_BYTES = 512;
     private static final int MAX_REMOVALS_PER_TXN = 128;
+    /** A scan visits every key, however many a client has put. The pause after it is this many times its duration. */
+    private static final int SCAN_PAUSE_FACTOR = 4;
+
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RESCAN_INTERVAL = Duration.ofSeconds(30);
 
@@ -82,6 +85,7 @@ public final class HealthChecker {
     private @Nullable ChangeSignal changes;
 
     private boolean scanDue;
+    private long nextScanNanos;
     private boolean removing;
 
     /** The number of definitions that the last scan skipped. */
@@ -142,6 +146,7 @@ public final class HealthChecker {
         this.member = member;
         this.servicePrefix = servicePrefix;
         this.dependencies = dependencies;
+        this.nextScanNanos = dependencies.clock().nanoTime();
     }
 
     private Behavior<Command> onMessage(Command message) {
@@ -167,7 +172,12 @@ public final class HealthChecker {
             changes.close();
             changes = watch();
         }
-        if (changes.poll() || scanDue) scan();
+        scanDue |= changes.poll();
+        long startNanos = dependencies.clock().nanoTime();
+        if (!scanDue || startNanos - nextScanNanos < 0) return;
+        scan();
+        long endNanos = dependencies.clock().nanoTime();
+        nextScanNanos = endNanos + SCAN_PAUSE_FACTOR * (endNanos - startNanos);
     }
 
     private void beginTerm(long leaderTerm) {

@@ -12,9 +12,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,11 +24,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Runs probes, at most {@value #MAX_RUNNING} at a time, and only against the allowed networks. A probe resolves its host
+ * Runs probes, only against the allowed networks. A probe resolves its host
  * once and connects to the address that was checked, so a name server cannot redirect it afterwards. Thread-safe.
  */
 final class Prober implements AutoCloseable {
-    static final int MAX_RUNNING = 256;
+    /** As many as there can be checks, so that slow names do not fail the others. */
+    private static final int MAX_LOOKUPS = HealthChecker.MAX_CHECKS;
 
     private final List<Network> allowed;
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
@@ -39,45 +40,24 @@ final class Prober implements AutoCloseable {
     /** A lookup blocks and cannot be cancelled. Without a queue, a slow one delays no other. */
     private final ExecutorService lookups = new ThreadPoolExecutor(
             0,
-            MAX_RUNNING,
+            MAX_LOOKUPS,
             1,
             TimeUnit.MINUTES,
             new SynchronousQueue<>(),
             new DefaultThreadFactory("actd-health-lookups", true));
 
-    // Confined to the event loop.
-    private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
-    private int running;
+    /** The running lookups by host name. Probes share them, because a lookup may outlast many timeouts. Confined to the event loop. */
+    private final Map<String, CompletableFuture<InetAddress[]>> resolving = new HashMap<>();
 
     Prober(List<Network> allowed) {
         this.allowed = allowed;
     }
 
-    /**
-     * Returns the result, never an exception. Cancelling it ends the probe. The timeout does not include the wait for
-     * other probes.
-     */
+    /** Returns the result, never an exception. Cancelling it ends the probe. The caller limits the number of probes. */
     CompletableFuture<Result> probe(Probe probe) {
         var result = new CompletableFuture<Result>();
-        Runnable start = () -> start(probe, result);
-        loop.execute(() -> {
-            waiting.add(start);
-            result.whenCompleteAsync((any, cancelled) -> onEnded(start), loop);
-            startWaiting();
-        });
+        loop.execute(() -> start(probe, result));
         return result;
-    }
-
-    private void onEnded(Runnable start) {
-        if (!waiting.remove(start)) running--;
-        startWaiting();
-    }
-
-    private void startWaiting() {
-        while (running < MAX_RUNNING && !waiting.isEmpty()) {
-            running++;
-            waiting.removeFirst().run();
-        }
     }
 
     private void start(Probe probe, CompletableFuture<Result> result) {
@@ -89,19 +69,34 @@ final class Prober implements AutoCloseable {
         var host = probe.target().getHost();
         try {
             if (InetAddresses.isInetAddress(host)) connect(probe, result, InetAddresses.forString(host));
-            else lookups.execute(() -> resolve(probe, result));
+            else
+                resolving
+                        .computeIfAbsent(host, this::resolve)
+                        .thenAcceptAsync(
+                                addresses -> {
+                                    if (addresses.length == 0)
+                                        result.complete(Result.of(false, "cannot resolve " + host));
+                                    else connect(probe, result, addresses);
+                                },
+                                loop);
         } catch (RejectedExecutionException e) {
             result.complete(Result.of(false, "too many slow host name lookups"));
         }
     }
 
-    private void resolve(Probe probe, CompletableFuture<Result> result) {
-        try {
-            var addresses = InetAddress.getAllByName(probe.target().getHost());
-            if (!result.isDone()) loop.execute(() -> connect(probe, result, addresses));
-        } catch (UnknownHostException e) {
-            result.complete(Result.of(false, "cannot resolve " + probe.target().getHost()));
-        }
+    /** Completes with no address if the name cannot be resolved. */
+    private CompletableFuture<InetAddress[]> resolve(String host) {
+        var lookup = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return InetAddress.getAllByName(host);
+                    } catch (UnknownHostException e) {
+                        return new InetAddress[0];
+                    }
+                },
+                lookups);
+        lookup.whenCompleteAsync((addresses, failure) -> resolving.remove(host), loop);
+        return lookup;
     }
 
     private void connect(Probe probe, CompletableFuture<Result> result, InetAddress... addresses) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
@@ -138,16 +139,16 @@ class ProberTest {
     }
 
     @Test
-    void allSlotsTaken_furtherProbesWait() throws IOException {
-        try (var silent = new ServerSocket(0, 2 * Prober.MAX_RUNNING, LOOPBACK)) {
+    void manyProbesHang_anotherIsNotDelayed() throws IOException {
+        try (var silent = new ServerSocket(0, 1000, LOOPBACK)) {
             var target = HostAndPort.fromParts("127.0.0.1", silent.getLocalPort());
             var hanging = Stream.generate(() -> PROBER.probe(new Probe(Probe.Type.HTTP, target, "/", Tls.OFF, LONG)))
-                    .limit(Prober.MAX_RUNNING - 1)
+                    .limit(300)
                     .toList();
-            var last = PROBER.probe(new Probe(Probe.Type.HTTP, target, "/", Tls.OFF, Duration.ofMillis(200)));
-            var startedAfterLast = PROBER.probe(new Probe(Probe.Type.TCP, target, "", Tls.OFF, LONG))
-                    .thenApply(result -> last.getNow(null));
-            assertEquals(Result.of(false, "timed out after 200ms"), startedAfterLast.join());
+
+            assertTrue(PROBER.probe(new Probe(Probe.Type.TCP, target, "", Tls.OFF, LONG))
+                    .join()
+                    .passed());
             assertFalse(hanging.stream().anyMatch(CompletableFuture::isDone));
             hanging.forEach(probe -> probe.cancel(false));
         }
