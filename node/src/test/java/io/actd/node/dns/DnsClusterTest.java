@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.testkit.MemberFlags;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
@@ -67,24 +70,32 @@ class DnsClusterTest {
     }
 
     @Test
-    void snapshotWithCompactedHistory_replacesTheRecords(@TempDir Path dir) {
+    @Tag("soak")
+    void snapshotWithCompactedHistory_isPublished(@TempDir Path dir) throws IOException {
         configure(3, dir);
         var writer = members.getFirst();
         var lagging = members.getLast();
         members.stream().map(DnsMember::start).toList().forEach(CompletableFuture::join);
-        writer.register("web", "10.0.0.7:80");
-        lagging.awaitAddresses(WEB, "10.0.0.7");
         lagging.close();
+        Files.move(dir.resolve("m2"), dir.resolve("lost"));
 
-        writer.deletePrefix("/services/");
         writer.register("web", "10.0.0.8:80");
-        for (int i = 0; i < 50; i++) writer.put("other", "", 0);
+        for (int i = 0; i < 30; i++) {
+            writer.put("other", "x".repeat(100_000), 0);
+            for (var member : members.subList(0, 2)) {
+                var flushed = new CompletableFuture<Boolean>();
+                member.api().afterFlush(() -> flushed.complete(true));
+                flushed.join(); // the log is compacted up to the last flush
+            }
+        }
         long revision = writer.api().state().store().revision();
         writer.apply(InternalRaftRequest.newBuilder()
                 .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
-        lagging.start().join();
+
+        lagging.start().join(); // an empty member gets a snapshot
 
         lagging.awaitAddresses(WEB, "10.0.0.8");
+        await("a snapshot", () -> lagging.metrics().contains("etcd_network_snapshot_receive_success{"));
         writer.register("web", "10.0.0.9:80");
         lagging.awaitAddresses(WEB, "10.0.0.8", "10.0.0.9");
     }

@@ -1,6 +1,7 @@
 package io.actd.node.dns;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.actd.actors.member.MemberApi;
@@ -19,6 +20,7 @@ import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,8 +75,13 @@ final class DnsMember implements AutoCloseable {
         return Objects.requireNonNull(node).member();
     }
 
-    String clientUrl() {
-        return Objects.requireNonNull(node).clientUrls().getFirst();
+    String metrics() {
+        var url = URI.create(Objects.requireNonNull(node).clientUrls().getFirst() + "/metrics");
+        try (var page = url.toURL().openStream()) {
+            return new String(page.readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Registers an instance under the default prefix. */

@@ -20,7 +20,6 @@ import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,17 +84,15 @@ class DnsServerTest {
     }
 
     @Test
-    void invalidValue_hidesOnlyItsOwnKeyAndIsCounted() throws IOException {
+    void invalidValue_hidesOnlyItsOwnKeyAndIsCounted() {
         member.register("mixed", "10.0.0.1:80");
         member.put("/services/mixed/10.0.0.1:80", "junk", 0);
         member.register("mixed", "10.0.0.2:80");
 
         member.awaitAddresses("mixed.actd.internal", "10.0.0.2");
-        try (var page = URI.create(member.clientUrl() + "/metrics").toURL().openStream()) {
-            var metrics = new String(page.readAllBytes(), UTF_8);
-            assertTrue(metrics.contains("actd_dns_skipped_keys_total{reason=\"invalid\"} 1\n"));
-            assertTrue(metrics.contains("actd_dns_responses_total{rcode=\"NOERROR\"}"));
-        }
+        var metrics = member.metrics();
+        assertTrue(metrics.contains("actd_dns_skipped_keys_total{reason=\"invalid\"} 1\n"));
+        assertTrue(metrics.contains("actd_dns_responses_total{rcode=\"NOERROR\"}"));
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -27,6 +28,8 @@ final class DnsBenchmark {
 
     static final List<String> ACTD_FLAGS =
             List.of("--listen-dns-urls=udp://127.0.0.1:" + ACTD_PORT, "--dns-coredns-prefix=/skydns/");
+
+    private record Server(int port, DoubleSupplier cpuSeconds) {}
 
     private final int seconds;
     private final int rounds;
@@ -55,28 +58,35 @@ final class DnsBenchmark {
         try (var coreDns = new ExternalMember(command, Map.of(), dir.resolve("coredns.log"))) {
             var version = Polling.await("CoreDNS starts", Duration.ofSeconds(30), () -> coreDns.log()
                     .find(line -> line.startsWith("CoreDNS-")));
-            out.println("| query | actd /s | " + version + " on etcd /s | **ratio** | failed |\n|---|--:|--:|--:|--:|");
+            out.println("| query | actd /s | " + version + " on etcd /s | **ratio** | server CPU µs/query | failed |");
+            out.println("|---|--:|--:|--:|--:|--:|");
+            var ours = new Server(ACTD_PORT, actd::cpuSeconds);
+            var theirs = new Server(COREDNS_PORT, () -> etcd.cpuSeconds() + cpuSeconds(coreDns));
             for (var type : List.of("A", "SRV")) {
                 var names = IntStream.range(0, SERVICES).mapToObj(i -> "s" + i + ".actd.internal " + type);
                 var queries = Files.write(dir.resolve(type), names.toList());
-                for (int port : List.of(ACTD_PORT, COREDNS_PORT)) run(port, queries, Math.max(1, warmUpSeconds / 2));
+                for (var server : List.of(ours, theirs)) run(server, queries, Math.max(1, warmUpSeconds / 2));
                 var row = Comparison.measure(
-                        type,
-                        actd,
-                        etcd,
-                        rounds,
-                        target -> run(target == actd ? ACTD_PORT : COREDNS_PORT, queries, seconds));
+                        type, actd, etcd, rounds, target -> run(target == actd ? ours : theirs, queries, seconds));
                 out.printf(
                         Locale.ROOT,
-                        "| %s | %.0f | %.0f | **%.1f** | %d / %d |%n",
+                        "| %s | %.0f | %.0f | **%.1f** | %.0f / %.0f | %d / %d |%n",
                         type,
                         row.ours().perSecond(),
                         row.theirs().perSecond(),
                         row.ratio(Sample::perSecond),
+                        row.ours().cpuMicrosPerOp(),
+                        row.theirs().cpuMicrosPerOp(),
                         row.ours().failed(),
                         row.theirs().failed());
             }
         }
+    }
+
+    private static double cpuSeconds(ExternalMember process) {
+        var used =
+                ProcessHandle.of(process.pid()).flatMap(handle -> handle.info().totalCpuDuration());
+        return used.orElseThrow().toMillis() / 1e3;
     }
 
     private static void register(ServerUnderTest target) {
@@ -90,15 +100,18 @@ final class DnsBenchmark {
         }
     }
 
-    /** Keeps 100 queries in flight. Only responses with NOERROR count; the sample has no other figures. */
-    private static Sample run(int port, Path queries, int seconds) throws IOException {
-        var process = new ProcessBuilder("dnsperf", "-s127.0.0.1", "-p" + port, "-d" + queries, "-l" + seconds, "-q100")
+    /** Keeps 100 queries in flight. Only responses with NOERROR count; the sample has no latencies. */
+    private static Sample run(Server server, Path queries, int seconds) throws IOException {
+        double cpuBefore = server.cpuSeconds().getAsDouble();
+        var process = new ProcessBuilder(
+                        "dnsperf", "-s127.0.0.1", "-p" + server.port(), "-d" + queries, "-l" + seconds, "-q100")
                 .redirectErrorStream(true)
                 .start();
         var output = new String(process.getInputStream().readAllBytes(), UTF_8);
         double answered = figure(output, "NOERROR");
         long failed = (long) (figure(output, "Queries sent:") - answered);
-        return new Sample(answered / figure(output, "Run time (s):"), 0, 0, 0, 0, 0, failed);
+        double cpuMicros = (server.cpuSeconds().getAsDouble() - cpuBefore) * 1e6 / answered;
+        return new Sample(answered / figure(output, "Run time (s):"), 0, 0, 0, cpuMicros, 0, failed);
     }
 
     private static double figure(String output, String label) throws IOException {
