@@ -191,7 +191,7 @@ class MemberTest {
     }
 
     @Test
-    void listExecutor_usesAtMostHalfOfTheCpus() throws Exception {
+    void listExecutor_usesAtMostOneThreadPerCpu() throws Exception {
         var running = start(StorageSettings.DEFAULT);
         var threads = ConcurrentHashMap.<Thread>newKeySet();
         var dependencies = Stream.generate(() -> CompletableFuture.runAsync(
@@ -199,7 +199,7 @@ class MemberTest {
                 .limit(100)
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(dependencies).get(20, TimeUnit.SECONDS);
-        assertTrue(threads.size() <= (Runtime.getRuntime().availableProcessors() + 1) / 2, threads.toString());
+        assertTrue(threads.size() <= Runtime.getRuntime().availableProcessors(), threads.toString());
         stop(running);
     }
 

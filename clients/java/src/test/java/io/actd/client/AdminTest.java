@@ -66,7 +66,7 @@ class AdminTest extends ServerTest {
 
     @Test
     void quotas_needActd() {
-        if (target == ServerUnderTest.ETCD) assertRejected("needs actd", store::quotas);
+        if (target == ServerUnderTest.ETCD) assertRejected("needs an actd server", store::quotas);
         else assertEquals(List.of(), store.quotas());
     }
 
