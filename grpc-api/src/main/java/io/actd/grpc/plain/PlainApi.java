@@ -56,8 +56,9 @@ public final class PlainApi {
 
     /** Whether the path begins with {@link #PATH}, without any normalization. */
     public static boolean serves(HttpRequest request) {
-// Some clients probe for the version of the JSON gateway, and expect 404 for those that etcd does not have.
-if (request.method().value().equals("POST") && PlainRequest.target(request).matches(PATH + "(range|put|deleterange|txn|compaction)")) return false;
+        // Some clients probe for the version of the JSON gateway, and expect 404 for those that etcd does not have.
+        if (request.method().value().equals("POST")
+                && PlainRequest.target(request).matches(PATH + "(range|put|deleterange|txn|compaction)")) return false;
         return PlainRequest.target(request).startsWith(PATH);
     }
 
