@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0</version></parent>
   <artifactId>actd-cli</artifactId>
   <name>actd CLI</name>
   <description>The command line tools: actdctl for servers, actdutl for files</description>
@@ -46,6 +46,21 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- The launchers put all of lib/ on the class path, where the jars of an earlier version would come first. -->
+            <id>delete-other-versions</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>find</executable>
+              <arguments>
+                <argument>${dist}/lib</argument>
+                <argument>-name</argument><argument>actd-*.jar</argument>
+                <argument>!</argument><argument>-name</argument><argument>*-${project.version}.jar</argument>
+                <argument>-delete</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <!-- The launchers rebuild when this differs from the checksum of the current sources. -->
             <id>source-checksum</id>
