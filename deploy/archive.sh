@@ -19,6 +19,10 @@ cp node/src/main/scripts/find-jdk.sh cli/src/main/scripts/tool.sh "$top/lib/scri
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp cli/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 sh deploy/copy-documentation.sh "$top"
+# Maven does not know that htm's jar contains Preact, and the jar does not say which version.
+preact='{"type":"library","bom-ref":"pkg:npm/preact","name":"preact","purl":"pkg:npm/preact","description":"Bundled in org.mvnpm:htm","licenses":[{"license":{"id":"MIT"}}]}'
+grep -q pkg:npm/preact "$out/bom.json" || sed -i "s|^  \"components\" : \\[|&$preact,|" "$out/bom.json"
+grep -q pkg:npm/preact "$out/bom.json"
 cp "$out/bom.json" "$top/"
 
 for tool in actdctl actdutl; do
@@ -30,7 +34,7 @@ done
     "$top/bin/actd" --help 2>&1 | sed "s/\\\\/\\\\e/g; s/-/\\\\-/g; s/^[.']/\\\\\&&/"
 } >"$top/share/man/man1/actd.1"
 
-tar -C "$out" --sort=name --owner=0 --group=0 --numeric-owner -czf "$out/$name.tar.gz" "$name"
+tar -C "$out" --sort=name --owner=0 --group=0 --numeric-owner --mode=a+rX,go-w -czf "$out/$name.tar.gz" "$name"
 rm -rf "$top"
 cd "$out"
 sha256sum "$name.tar.gz" bom.json >SHA256SUMS

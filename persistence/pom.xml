@@ -42,13 +42,9 @@
 
   <profiles>
     <profile>
-      <!-- The jar without a classifier has the native code for all other platforms. -->
+      <!-- The linux64 jar has the native code for 64-bit Linux with glibc; the one without a classifier, for all platforms. -->
       <id>rocksdb-elsewhere</id>
       <activation><os><arch>!amd64</arch></os></activation>
-      <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency></dependencies>
-    </profile>
-    <profile>
-      <id>release</id>
       <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency></dependencies>
     </profile>
   </profiles>
