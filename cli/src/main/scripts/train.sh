@@ -1,6 +1,8 @@
 #!/bin/sh
 # Creates the AOT caches of actdctl and actdutl by running each once: train.sh DIST [HOME]. A failure only costs speed.
 dist=$1
+# Variables such as ETCD_WAL_DIR would point the training run at a real member's files or cluster.
+for name in $(env | sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
 home=${2-$(CDPATH= cd -- "$(dirname -- "$0")/../../../.." && pwd -P)}
 scripts=$home/lib/scripts # in a release
 [ -d "$scripts" ] || scripts=$home/node/src/main/scripts
@@ -30,8 +32,12 @@ export ETCDCTL_ENDPOINTS=http://127.0.0.1:$port
     --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "default=$peer" >/dev/null 2>&1 &
 server=$!
 if "$home/bin/actdctl" --dial-timeout 2m put greeting hello >/dev/null 2>&1; then
-    train actdctl get greeting
+    # JDK 25.0.3 crashes while it writes actdctl's cache if that includes linked lambdas.
+    (export JDK_AOT_VM_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTInvokeDynamicLinking' && train actdctl get greeting)
     "$home/bin/actdctl" snapshot save "$work/example.db" >/dev/null 2>&1
     train actdutl snapshot restore "$work/example.db" --data-dir "$work/restored"
 fi
+for tool in actdctl actdutl; do
+    [ -s "$dist/$tool.aot" ] || [ -s "$dist/$tool.jsa" ] || echo "$tool: starting without an AOT cache: the training run failed" >&2
+done
 aot_inputs "$dist" >"$dist/aot-inputs"

@@ -1,6 +1,7 @@
 package io.actd.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launchers use the AOT cache only with the jars that it was created from. */
+/** The launchers use the AOT cache only with the jars that it was created from, and training ignores the settings of a real member. */
 class AotCacheTest {
     @TempDir
     Path dist;
@@ -43,6 +44,16 @@ class AotCacheTest {
     void jarRenamed_invalidatesCache() throws Exception {
         Files.move(jar, dist.resolve("lib/b.jar"));
         assertEquals("no", fits());
+    }
+
+    @Test
+    void trainingRun_ignoresEtcdVariables() throws Exception {
+        var jdk = Files.createDirectories(dist.resolve("jdk/bin")).getParent();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        var java = Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\necho \"wal=${ETCD_WAL_DIR-none}\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+        assertEquals(
+                "wal=none", shell("ACTD_JAVA_HOME=\"$0/jdk\" ETCD_WAL_DIR=/wal sh src/main/scripts/train.sh \"$0\""));
     }
 
     private void write(String content) throws IOException {
