@@ -31,6 +31,12 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** Nothing is read while more than this waits for the socket. Flow control does not cover headers, pings and resets. */
     private static final long MAX_UNSENT_BYTES = 256 << 10;
 
+    /**
+     * After this many frames, the event loop serves its other connections. Otherwise one turn could read thousands of
+     * requests, and delay the keep-alives of other clients until their leases expire.
+     */
+    private static final int FRAMES_PER_TURN = 64;
+
     final ClientPort port;
     final Channel channel;
 
@@ -48,6 +54,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     private HttpRequest template;
     private long undecodedBytes;
     private boolean decoded;
+    private int framesInTurn;
     private boolean paused;
     private boolean flushScheduled;
 
@@ -83,6 +90,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         if (undecodedBytes > uncountedBytes) undecoded.tryResize(0);
         undecodedBytes = 0;
         decoded = true;
+        framesInTurn++;
     }
 
     /** A decoder holds this much more than the bytes that it has read. */
@@ -98,7 +106,15 @@ final class ClientConnection extends ChannelDuplexHandler {
         if (!decoded) undecodedBytes += bytes;
         if (undecodedBytes > uncountedBytes && channel.isOpen() && !undecoded.tryResize(undecodedBytes))
             abort(Limit.MEMORY);
+        if (framesInTurn < FRAMES_PER_TURN) updateReading();
+        else channel.config().setAutoRead(false); // until the turn is complete
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        framesInTurn = 0;
         updateReading();
+        context.fireChannelReadComplete();
     }
 
     /** Decoders request more input although auto-read is off. */

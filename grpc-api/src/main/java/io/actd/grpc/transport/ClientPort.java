@@ -5,6 +5,7 @@ import io.actd.grpc.limit.ClientLimits;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -47,6 +48,11 @@ import org.apache.pekko.stream.SystemMaterializer;
 public final class ClientPort {
     /** Event loops and TLS handshakes each get half of the CPUs, so neither can take them all from Raft. */
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+
+    /** Small, because {@link ClientConnection} can end a connection's turn only between two reads. */
+    private static final int READ_BYTES = 16 << 10;
+
+    private static final int READS_PER_TURN = 64;
 
     /** How long a connection without requests stays open during a shutdown, for bytes that are on their way. */
     static final Duration LINGER = Duration.ofMillis(100);
@@ -113,6 +119,9 @@ public final class ClientPort {
                 .option(ChannelOption.SO_BACKLOG, settings.backlog)
                 // The default allocator keeps allocating and zeroing memory for the chunks of large responses.
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES).maxMessagesPerRead(READS_PER_TURN))
                 .handler(new ConnectionLimit())
                 .childHandler(new ChannelInitializer<>() {
                     @Override

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.TrafficType;
 import io.actd.grpc.limit.ClientLimits;
+import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.recorded.Certificates;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,8 +33,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,6 +80,48 @@ class ClientPortTest {
         assertTrue(get(new Socket("127.0.0.1", port)).contains("etcdserver"));
         assertTrue(get(certificates.client("").getSocketFactory().createSocket("127.0.0.1", port))
                 .contains("etcdserver"));
+    }
+
+    @Test
+    void connectionWithThousandsOfUnreadRequests_takesTurnsWithOthers() throws Exception {
+        int requests = 6000;
+        var flood = ByteBuffer.allocate(100 + 16 * requests);
+        flood.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        flood.put(HexFormat.of().parseHex("000000040000000000")); // SETTINGS
+        for (int i = 0; i < requests; i++) { // HEADERS with END_STREAM: GET http://a/
+            flood.put(HexFormat.of().parseHex("0000060105%08x828684010161".formatted(2 * i + 1)));
+        }
+        var handled = new AtomicInteger();
+        var handledBeforeOther = new CompletableFuture<Integer>();
+        try (var busy = new Socket();
+                var other = new Socket()) {
+            var written = new CompletableFuture<Void>();
+            var config = TestApiConfig.defaults("3.6.0");
+            var port = new ClientPort(
+                    new ListenEndpoint(ANY_PORT, true, null),
+                    request -> {
+                        if (request.getUri().path().equals("/version")) handledBeforeOther.complete(handled.get());
+                        else if (handled.incrementAndGet() == 1) written.join();
+                        return new CompletableFuture<>();
+                    },
+                    member.system(),
+                    config,
+                    MemoryBudgets.ofHeap(4L << 30),
+                    new ClientLimits(10, ApiMetrics.NONE));
+            try {
+                other.connect(new InetSocketAddress("127.0.0.1", port.port()));
+                busy.setSendBufferSize(1 << 20);
+                busy.connect(other.getRemoteSocketAddress());
+                busy.getOutputStream().write(flood.array(), 0, flood.position());
+                TestServer.await("the first request is handled", () -> handled.get() > 0);
+                other.getOutputStream().write(REQUEST);
+                written.complete(null);
+                assertTrue(handledBeforeOther.get() < requests * 2 / 3, "handled before: " + handledBeforeOther.get());
+            } finally {
+                written.complete(null);
+                port.stop(Duration.ZERO).toCompletableFuture().get();
+            }
+        }
     }
 
     @Test
