@@ -70,7 +70,9 @@ final class Endpoint {
     /** Says why a call failed before it was sent, that is, why there is no connection. */
     String connectionFailure(Status status) {
         var cause = status.getCause();
-        if (cause == null && status.getCode() != Status.Code.UNAVAILABLE) return ErrorClassifier.text(status);
+        boolean unresolved = String.valueOf(status.getDescription()).startsWith("Unable to resolve host");
+        if (unresolved || (cause == null && status.getCode() != Status.Code.UNAVAILABLE))
+            return ErrorClassifier.text(status);
         if (cause == null || isClosedByPeer(cause))
             return secure ? CLOSED_IN_HANDSHAKE : TLS_ERRORS.closedImmediately();
         return TLS_ERRORS
