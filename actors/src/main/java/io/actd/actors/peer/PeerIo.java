@@ -16,13 +16,16 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLEngine;
 
 /** The threads of the peer network. They are not shared with client connections. */
@@ -74,7 +77,15 @@ final class PeerIo implements AutoCloseable {
 
     /** Returns an error's text for the log, truncated because it may quote untrusted input. */
     static String describe(Throwable error) {
-        var text = error.getMessage() == null ? error.toString() : error.getMessage();
+        var root = error;
+        while (root.getCause() != null) root = root.getCause();
+        var text =
+                switch (root) {
+                    case TimeoutException e -> "timed out";
+                    case ClosedChannelException e -> "connection closed";
+                    default -> Objects.requireNonNullElse(error.getMessage(), error.toString());
+                };
+        if (root.getMessage() != null && !text.contains(root.getMessage())) text += ": " + root.getMessage();
         return text.length() <= MAX_ERROR_CHARS ? text : text.substring(0, MAX_ERROR_CHARS) + "...";
     }
 
