@@ -385,6 +385,7 @@ public final class Simulation {
                         random.split(),
                         settings.mix(),
                         pacing,
+                        this::mayRetry,
                         Simulation.this::reportViolation));
             var leaseContext = LeaseClient.Context.of(
                     hosts,
@@ -437,6 +438,11 @@ public final class Simulation {
             if (undoClient != null) undoClient.start();
         }
 
+        /** A request ID belongs to a user, so it does not protect a retry across {@code auth enable}. */
+        private boolean mayRetry() {
+            return permissionClient == null || permissionClient.isAuthEnabled();
+        }
+
         /** Starts another client, which calls only this host and makes no long pauses. */
         void addPinnedClient(Host host) {
             int number = FIRST_PINNED_CLIENT_ID + hosts.indexOf(host);
@@ -450,6 +456,7 @@ public final class Simulation {
                     random.split(),
                     mix,
                     PINNED_CLIENT_PACING,
+                    this::mayRetry,
                     Simulation.this::reportViolation);
             clients.add(client);
             client.start();

@@ -8,6 +8,7 @@ import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.Operation;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ public final class KvClient {
     private final SimulatedRpc rpc;
     private final Workload workload;
     private final Pacing pacing;
+    private final BooleanSupplier mayRetry;
     private final Consumer<String> onViolation;
     private int server;
     private long requestIds;
@@ -44,7 +46,11 @@ public final class KvClient {
     private boolean inFlight;
     private boolean stopped;
 
-    /** Creates a stopped client that calls any of {@code hosts}; its id makes its values unique. */
+    /**
+     * Creates a stopped client that calls any of {@code hosts}; its id makes its values unique.
+     *
+     * @param mayRetry whether a write that begins now may have a request ID
+     */
     public KvClient(
             int clientId,
             List<Host> hosts,
@@ -54,7 +60,9 @@ public final class KvClient {
             SplittableRandom random,
             Workload.Mix mix,
             Pacing pacing,
+            BooleanSupplier mayRetry,
             Consumer<String> onViolation) {
+        this.mayRetry = mayRetry;
         this.onViolation = onViolation;
         this.clientId = clientId;
         this.hosts = hosts;
@@ -92,7 +100,7 @@ public final class KvClient {
         var host = hosts.get(server);
         Message request = workload.next();
         long startNanos = queue.now();
-        if (clientId % 2 == 1 && random.nextBoolean()) {
+        if (clientId % 2 == 1 && random.nextBoolean() && mayRetry.getAsBoolean()) {
             var id = new RequestId(HostClock.exactMillis(startNanos), clientId + "." + requestIds++);
             var write = RetriedWrite.of(request, id, onViolation);
             if (write != null) {

@@ -50,6 +50,7 @@ public final class PermissionClient {
     /** Counts the starts and completions of permission changes. A request is checked only if none overlapped it. */
     private int changes;
 
+    private boolean authEnabled;
     private boolean granted;
     private boolean changing;
     private boolean inFlight;
@@ -88,6 +89,11 @@ public final class PermissionClient {
     /** Sends no more requests. */
     public void stop() {
         stopped = true;
+    }
+
+    /** Returns whether the cluster has confirmed that authentication is enabled. */
+    public boolean isAuthEnabled() {
+        return authEnabled;
     }
 
     /** Returns whether no call is in flight. */
@@ -144,7 +150,7 @@ public final class PermissionClient {
             boolean done = result instanceof CallResult.Success
                     || (result instanceof CallResult.Failure failure
                             && (failure.error() == EtcdError.USER_EXISTS || failure.error() == EtcdError.ROLE_EXISTS));
-            if (done) setupRequests.remove();
+            if (done) authEnabled |= setupRequests.remove().hasAuthEnable();
             if (setupRequests.isEmpty()) scheduleUserRequest();
             scheduleAdminRequest();
         });
