@@ -46,21 +46,20 @@ public final class EtcdClient implements AutoCloseable {
         this.deadline = deadline;
     }
 
-    /** Connects to {@code host:port} without TLS. */
+    /** Connects to {@code host:port} without TLS, or to a URL. With https, it uses the {@link Certificates}. */
     public static EtcdClient connect(String endpoint) {
         return connect(endpoint, DEADLINE);
     }
 
-    /** Connects to {@code host:port} without TLS; calls fail after the given time. */
+    /** As {@link #connect(String)}; calls fail after the given time. */
     public static EtcdClient connect(String endpoint, Duration deadline) {
-        URI address = URI.create("http://" + endpoint);
-        return new EtcdClient(
-                NettyChannelBuilder.forAddress(new InetSocketAddress(address.getHost(), address.getPort()))
-                        .usePlaintext()
-                        .disableRetry()
-                        .maxInboundMessageSize(MAX_RESPONSE_BYTES)
-                        .build(),
-                deadline);
+        URI address = URI.create(endpoint.contains("://") ? endpoint : "http://" + endpoint);
+        var builder = NettyChannelBuilder.forAddress(new InetSocketAddress(address.getHost(), address.getPort()))
+                .disableRetry()
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES);
+        if (address.getScheme().equals("http")) builder.usePlaintext();
+        else builder.sslContext(Certificates.GRPC_CONTEXT);
+        return new EtcdClient(builder.build(), deadline);
     }
 
     /** The gRPC channel, for calls for which this class has no method. */

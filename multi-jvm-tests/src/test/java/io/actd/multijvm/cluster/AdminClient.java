@@ -4,11 +4,16 @@ import com.google.protobuf.Message;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.auth.UserAddOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
@@ -71,6 +76,21 @@ final class AdminClient {
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
         return tryTo(MaintenanceGrpc.getAlarmMethod(), request, "");
+    }
+
+    /** Adds the user {@code root}, who has no password, and enables authentication. */
+    Optional<Boolean> tryEnableAuth() {
+        var user = AuthUserAddRequest.newBuilder()
+                .setName("root")
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build();
+        var grant = AuthUserGrantRoleRequest.newBuilder()
+                .setUser("root")
+                .setRole("root")
+                .build();
+        return tryTo(AuthGrpc.getUserAddMethod(), user, "user name already exists")
+                .flatMap(added -> tryTo(AuthGrpc.getUserGrantRoleMethod(), grant, ""))
+                .flatMap(granted -> tryTo(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance(), ""));
     }
 
     /** {@code alreadyDone} is the error text that means an earlier attempt succeeded but its response was lost. */

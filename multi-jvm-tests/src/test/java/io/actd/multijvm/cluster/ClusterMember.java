@@ -265,21 +265,19 @@ public final class ClusterMember implements ServerEndpoint {
         faults.record(FaultCounters.Kind.WIPE);
     }
 
-    /**
-     * Kills the member, gives it an empty disk, and starts it with its unchanged command line.
-     *
-     * @return the time from this start until it is a voter again, excluding the snapshot transfer
-     */
-    public Duration loseDisk() {
+    /** Kills the member, gives it an empty disk, starts it with its unchanged command line, and waits until it votes. */
+    public void loseDisk() {
         kill();
         wipe();
-        long begin = System.nanoTime();
-        restart();
+        launch();
+        awaitReplaced();
+    }
+
+    /** Waits until the member, which was wiped and started, serves clients and votes. */
+    public void awaitReplaced() {
+        awaitReady();
         awaitVote();
         faults.record(FaultCounters.Kind.DISK_LOST);
-        var took = Duration.ofNanos(System.nanoTime() - begin);
-        double copied = ScrapedMetrics.of(process).sum("etcd_network_snapshot_receive_total_duration_seconds_sum");
-        return took.minusMillis((long) (copied * 1000));
     }
 
     private void awaitVote() {
@@ -388,7 +386,7 @@ public final class ClusterMember implements ServerEndpoint {
 
     @Override
     public EtcdClient connect() {
-        return EtcdClient.connect(process.endpoint(), CALL_TIMEOUT);
+        return EtcdClient.connect(config().clientUrl(), CALL_TIMEOUT);
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.actd.multijvm.cluster;
 
 import com.google.common.base.Throwables;
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.load.HistoryRecorder;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,9 @@ final class ClusterProcesses implements AutoCloseable {
     private static final String TOKEN = "faults";
     private static final String PROGRESS = "--experimental-watch-progress-notify-interval=500ms";
     private static final String EXISTING = "existing";
+
+    /** Whether members behind proxies use mutual TLS and authentication. */
+    private static final boolean SECURE = Boolean.getBoolean("faults.secure");
 
     private final Servers servers = new Servers();
     private final Network network = new Network();
@@ -109,10 +114,22 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Returns once all members serve. */
     void awaitReady() {
-        if (members.isEmpty()) {
+        boolean isNew = members.isEmpty();
+        if (isNew) {
             start();
         }
         members.forEach(ClusterMember::awaitReady);
+        if (isNew && isSecure()) {
+            Await.pollSlowly(
+                    "authentication is enabled",
+                    Duration.ofMinutes(1),
+                    AdminClient.of(members.getFirst())::tryEnableAuth);
+        }
+    }
+
+    /** Whether the members use mutual TLS and authentication. */
+    boolean isSecure() {
+        return members.getFirst().config().address().tls();
     }
 
     private void start() {
@@ -139,7 +156,7 @@ final class ClusterProcesses implements AutoCloseable {
         var at = config.address();
         int advertised = Ports.free(1)[0];
         proxies.add(new PeerProxy(config.name(), advertised, at.peerPort(), network, this::processes));
-        return config.at(new ServerConfig.Address(at.host(), at.clientPort(), at.peerPort(), advertised));
+        return config.at(new ServerConfig.Address(at.host(), at.clientPort(), at.peerPort(), advertised, SECURE));
     }
 
     void heal() {

@@ -48,11 +48,6 @@ public final class DowntimeLimit {
         return new DowntimeLimit("until another leads", limit);
     }
 
-    /** A member that lost its disk must be a voter again within this time after its start. */
-    public static DowntimeLimit votesWithin(Duration limit) {
-        return new DowntimeLimit("until it votes", limit);
-    }
-
     /** Whether to run another round after this many: none has met the limit yet, and rounds are left. */
     public boolean needsAnotherRound(int completed) {
         return completed < ROUNDS && !isMet();

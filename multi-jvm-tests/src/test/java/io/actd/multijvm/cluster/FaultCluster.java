@@ -164,7 +164,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     /** The client URLs of the members. */
     public List<URI> endpoints() {
         return members().stream()
-                .map(member -> URI.create("http://" + member.process().endpoint()))
+                .map(member -> URI.create(member.config().clientUrl()))
                 .toList();
     }
 
@@ -215,7 +215,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
                 .toList();
     }
 
-    /** Partitions these members from the rest, in both directions. */
+    /** Partitions these members from the other running members, in both directions. */
     public void partition(ClusterMember... minority) {
         List<String> names = names(minority);
         blockLinks((from, to) -> names.contains(from) != names.contains(to));
@@ -238,7 +238,8 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     }
 
     private void blockLinks(BiPredicate<String, String> which) {
-        processes().network().block(names(members().toArray(ClusterMember[]::new)), which);
+        var running = members().stream().filter(member -> member.isAlive() && !member.isPaused());
+        processes().network().block(running.map(ClusterMember::name).toList(), which);
         Await.until("the partition holds back data", TIMEOUT, processes().network()::isEffective);
         record(FaultCounters.Kind.PARTITION);
     }
@@ -403,6 +404,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
             }
         } finally {
             TestCounters.addRun(verifier != null, running.recorder().count());
+            if (processes().isSecure()) TestCounters.add("runs with TLS and authentication", 1);
             faults.forEach((kind, seen) -> TestCounters.add(kind.row(), seen));
         }
         if (verifier != null) {

@@ -1,6 +1,7 @@
 package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.server.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -42,10 +43,11 @@ public record ScrapedMetrics(String text) {
     }
 
     private static Optional<HttpResponse<String>> page(ServerProcess process) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + process.endpoint() + "/metrics"))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(process.config().clientUrl() + "/metrics"))
                 .timeout(TIMEOUT)
                 .build();
-        try (HttpClient client = HttpClient.newHttpClient()) {
+        try (HttpClient client =
+                HttpClient.newBuilder().sslContext(Certificates.httpContext()).build()) {
             return Optional.of(client.send(request, HttpResponse.BodyHandlers.ofString()));
         } catch (IOException notNow) {
             return Optional.empty();
@@ -62,14 +64,6 @@ public record ScrapedMetrics(String text) {
 
     private Optional<Double> increase(ScrapedMetrics then, String name) {
         return value(name).flatMap(now -> then.value(name).map(before -> now - before));
-    }
-
-    /** The sum of a metric over all its labels; 0 if it has no value yet. */
-    double sum(String name) {
-        return text.lines()
-                .filter(line -> line.startsWith(name + "{"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .sum();
     }
 
     /** The value of a counter or gauge; the name includes its labels, written as on the page. */

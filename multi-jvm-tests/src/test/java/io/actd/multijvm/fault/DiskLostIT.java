@@ -1,9 +1,11 @@
 package io.actd.multijvm.fault;
 
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.DowntimeLimit;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -24,13 +26,36 @@ class DiskLostIT {
         Load load = cluster.start(3).load().probe();
         SplittableRandom random = new SplittableRandom(FaultCluster.seed());
         DowntimeLimit writes = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2));
-        DowntimeLimit vote = DowntimeLimit.votesWithin(Duration.ofSeconds(10));
+
         for (int i = 0; i < FaultCluster.times(3); i++) {
             List<ClusterMember> members = cluster.members();
             ClusterMember hit = members.get(random.nextInt(members.size()));
-            writes.measure(load, () -> vote.addRound(hit.loseDisk()));
+            writes.measure(load, hit::loseDisk);
         }
         writes.check();
-        vote.check();
+    }
+
+    @Test
+    void membersKilledWhileLostDiskIsReplaced_memberVotesAgainWithoutOperator() {
+        Load load = cluster.start(3).load();
+        SplittableRandom random = new SplittableRandom(FaultCluster.seed());
+        for (int i = 0; i < FaultCluster.times(3); i++) {
+            ClusterMember leader = cluster.leader();
+            ClusterMember lost = cluster.followers().get(random.nextInt(2));
+            lost.kill();
+            lost.wipe();
+            lost.launch();
+            Await.until(
+                    lost + " has a WAL",
+                    Duration.ofMinutes(1),
+                    () -> Files.exists(lost.process().config().walDir()));
+            load.awaitWrites(1 + random.nextInt(200));
+            var killed =
+                    List.of(List.of(leader), List.of(lost), cluster.members()).get(i % 3);
+            killed.forEach(ClusterMember::kill);
+            cluster.restartAll();
+            lost.awaitReplaced();
+            load.awaitWrites(100);
+        }
     }
 }

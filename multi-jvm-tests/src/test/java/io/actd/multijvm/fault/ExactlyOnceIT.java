@@ -88,8 +88,9 @@ class ExactlyOnceIT {
             for (int i = 0; i < BATCH; i++) keys.add(prefix + "/" + i);
             writes += BATCH;
 
-            try (var proxy = new TcpProxy("http://" + first.process().endpoint());
-                    var client = EtcdClient.connect(URI.create(proxy.url()).getAuthority(), TIMEOUT)) {
+            var url = URI.create(first.process().config().clientUrl());
+            try (var proxy = new TcpProxy(url.toString());
+                    var client = EtcdClient.connect(proxy.url().replace("http", url.getScheme()), TIMEOUT)) {
                 read(client, prefix); // connects
                 var calls = send(client, keys);
                 Futures.successfulAsList(List.of(calls.getFirst())).get();
@@ -107,7 +108,7 @@ class ExactlyOnceIT {
         }
 
         private void retry(ClusterMember member, List<String> keys, String prefix) {
-            try (var client = EtcdClient.connect(member.process().endpoint(), TIMEOUT)) {
+            try (var client = EtcdClient.connect(member.process().config().clientUrl(), TIMEOUT)) {
                 Await.until("all retries succeed", TIMEOUT, () -> {
                     removeAcknowledged(keys, send(client, keys));
                     return keys.isEmpty();

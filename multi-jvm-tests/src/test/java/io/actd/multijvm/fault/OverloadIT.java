@@ -2,14 +2,24 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import io.actd.multijvm.load.LoadResult;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.testkit.Etcd;
+import io.actd.testkit.ExternalMember;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Order(Integer.MAX_VALUE) // needs processes of its own
@@ -17,6 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class OverloadIT {
     private static final Duration OVERLOAD = Duration.ofSeconds(2);
+    private static final Duration TTL = Duration.ofSeconds(5);
     private static final int TIMES_THE_PEAK = 10;
     /** The target ratio of the throughput after an overload to the baseline. Reaching it stops the rounds early. */
     private static final double GOODPUT = 0.8;
@@ -49,5 +60,38 @@ class OverloadIT {
         }
         System.out.printf("goodput under overload %.2f of the peak, after it %.2f of the usual%n", meanwhile, after);
         assertTrue(after >= MIN_RECOVERY_RATIO);
+    }
+
+    // Neither the keep-alives nor the peers' messages pass through this JVM, which the overload slows down too.
+    @Test
+    void tenfoldOverloadForSeveralTtls_renewedLeasesSurvive(@TempDir Path logs) {
+        var etcdctl = Etcd.binary("etcdctl");
+        Load load = cluster.dedicated().direct().start(3).load();
+        load.allowLeaseExpiryDelay(TTL);
+        LoadResult peak = load.sendBurst(3_000, 30_000, VALUE_BYTES);
+        var holders = new ArrayList<ExternalMember>();
+        try {
+            for (var member : cluster.members()) {
+                var endpoint = member.process().endpoint();
+                var command = List.of(etcdctl, "--endpoints", endpoint, "lease", "keep-alive", grant(endpoint));
+                holders.add(new ExternalMember(command, Map.of(), logs.resolve(member.name())));
+            }
+            LoadResult over = load.sendAtRate(TIMES_THE_PEAK * peak.perSecond(), TTL.multipliedBy(3), VALUE_BYTES);
+            System.out.printf("peak %s; overload: %s%n", peak, over);
+            assertTrue(over.succeeded() < over.sent(), "no overload: " + over);
+            // etcdctl exits when the lease has expired, or after a TTL without a response.
+            for (var holder : holders) assertTrue(holder.isAlive(), holder.log().tail(20));
+        } finally {
+            holders.forEach(ExternalMember::close);
+        }
+    }
+
+    /** Returns the ID in hexadecimal. */
+    private static String grant(String endpoint) {
+        try (var client = EtcdClient.connect(endpoint)) {
+            var grant = LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build();
+            return Long.toHexString(
+                    client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID());
+        }
     }
 }

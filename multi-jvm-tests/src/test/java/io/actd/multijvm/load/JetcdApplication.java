@@ -2,6 +2,7 @@ package io.actd.multijvm.load;
 
 import com.google.protobuf.ByteString;
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Certificates;
 import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.History;
 import io.etcd.jetcd.ByteSequence;
@@ -12,6 +13,7 @@ import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLException;
 
 /**
  * Uses jetcd like an application: one client for all members writes, reads, watches all keys and holds leases. Its
@@ -52,8 +55,13 @@ final class JetcdApplication {
 
     /** Connects to these members, begins to watch, and keeps a lease alive. */
     JetcdApplication(List<URI> endpoints, HistoryRecorder recorder, BooleanSupplier stopped) {
-        this.jetcd =
-                Client.builder().endpoints(endpoints).interceptor(interceptor).build();
+        var builder = Client.builder().endpoints(endpoints).interceptor(interceptor);
+        try {
+            if (endpoints.getFirst().getScheme().equals("https")) builder.sslContext(Certificates::asRoot);
+        } catch (SSLException e) {
+            throw new UncheckedIOException(e);
+        }
+        this.jetcd = builder.build();
         this.recorder = recorder;
         this.stopped = stopped;
         this.lease = get(jetcd.getLeaseClient().grant(LONG_SECONDS)).getID();

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A client with a single server reconnects to that server.
  */
 final class RecordingClient implements AutoCloseable {
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(30);
 
     private final int number;
     private final List<ServerEndpoint> servers;
     private final HistoryRecorder recorder;
     private int at;
+    private int failures; // since the last known outcome
     private @Nullable EtcdClient connection;
     private String identity = "";
 
@@ -61,7 +61,9 @@ final class RecordingClient implements AutoCloseable {
     <Q extends Message, R extends Message> CallOutcome call(
             MethodDescriptor<Q, R> method, Q request, Metadata headers) {
         var connection = connection();
-        return recorder.call(number, identity(), request, () -> connection.call(method, request, headers));
+        var outcome = recorder.call(number, identity(), request, () -> connection.call(method, request, headers));
+        if (outcome.isKnown()) failures = 0;
+        return outcome;
     }
 
     /** The current connection, for calls that are not recorded. */
@@ -85,7 +87,12 @@ final class RecordingClient implements AutoCloseable {
     void failOver() {
         close();
         at = (at + 1) % servers.size();
-        LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+        backOff(++failures);
+    }
+
+    /** Pauses for up to half a second, so that reconnecting clients leave the CPUs to starting members. */
+    static void backOff(int failures) {
+        LockSupport.parkNanos(Duration.ofMillis(Math.min(30L * failures, 500)).toNanos());
     }
 
     @Override

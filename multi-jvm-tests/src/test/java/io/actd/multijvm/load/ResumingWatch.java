@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * the next events are compacted, it resumes at the compacted revision.
  */
 final class ResumingWatch {
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final List<? extends ServerEndpoint> servers;
@@ -50,6 +50,7 @@ final class ResumingWatch {
 
     /** Watches until stopped. */
     void run(BooleanSupplier stopped) {
+        int failures = 0;
         for (int i = 0; !stopped.getAsBoolean(); i++) {
             try (EtcdClient connection = servers.get(i % servers.size()).connect()) {
                 Attempt attempt = new Attempt(lastRevision + 1);
@@ -57,8 +58,9 @@ final class ResumingWatch {
                     attempts.add(attempt);
                 }
                 attempt.run(connection, stopped);
+                if (!attempt.part().timedResponses().isEmpty()) failures = 0;
             }
-            LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+            RecordingClient.backOff(++failures);
         }
     }
 

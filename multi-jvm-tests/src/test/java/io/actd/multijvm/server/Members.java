@@ -157,7 +157,8 @@ public final class Members {
             try {
                 return members.stream()
                                 .map(member -> {
-                                    try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
+                                    try (EtcdClient client =
+                                            EtcdClient.connect(member.config().clientUrl())) {
                                         var hash = client.hashKv(0);
                                         return hash.getHeader().getRevision() + " " + hash.getHash();
                                     }

@@ -1,5 +1,6 @@
 package io.actd.multijvm.server;
 
+import io.actd.multijvm.client.Certificates;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
@@ -29,8 +30,18 @@ public record ServerConfig(
      * The host and the ports of a server.
      *
      * @param advertisedPeerPort the port that other members use; differs from {@code peerPort} if there is a proxy
+     * @param tls whether clients and peers need {@link Certificates}
      */
-    public record Address(String host, int clientPort, int peerPort, int advertisedPeerPort) {}
+    public record Address(String host, int clientPort, int peerPort, int advertisedPeerPort, boolean tls) {
+        /** An address without TLS. */
+        public Address(String host, int clientPort, int peerPort, int advertisedPeerPort) {
+            this(host, clientPort, peerPort, advertisedPeerPort, false);
+        }
+
+        private String url(int port) {
+            return (tls ? "https://" : "http://") + host + ":" + port;
+        }
+    }
 
     /** A server on free ports. */
     public static ServerConfig onFreePorts(ServerUnderTest target, Path dataDir, String... extraFlags) {
@@ -109,9 +120,14 @@ public record ServerConfig(
         return address.host() + ":" + address.clientPort();
     }
 
+    /** The URL that clients use. */
+    public String clientUrl() {
+        return address.url(address.clientPort());
+    }
+
     /** The URL that other members use. */
     public String peerUrl() {
-        return "http://" + address.host() + ":" + address.advertisedPeerPort();
+        return address.url(address.advertisedPeerPort());
     }
 
     /** The directory of the log, unless a flag changes it. */
@@ -120,17 +136,17 @@ public record ServerConfig(
     }
 
     List<String> commandLine() {
-        String client = "http://" + endpoint();
-        String listen = "http://" + address.host() + ":" + address.peerPort();
+
         // A test run in the background ignores SIGINT. Without env the server would inherit that.
         List<String> args = new ArrayList<>(List.of("env", "--default-signal=INT,TERM"));
         args.addAll(launcher);
         args.addAll(target.command());
         String cluster = initialCluster.isEmpty() ? name + "=" + peerUrl() : initialCluster;
-        var flags = MemberFlags.of(name, dataDir, client, peerUrl(), cluster);
-        flags.put("listen-peer-urls", listen);
+        var flags = MemberFlags.of(name, dataDir, clientUrl(), peerUrl(), cluster);
+        flags.put("listen-peer-urls", address.url(address.peerPort()));
         flags.put("logger", "zap");
         args.addAll(MemberFlags.arguments(flags));
+        if (address.tls()) args.addAll(Certificates.memberFlags());
         args.addAll(extraFlags);
         return args;
     }
