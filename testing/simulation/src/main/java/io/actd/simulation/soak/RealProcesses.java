@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -63,17 +64,22 @@ final class RealProcesses {
         this.report = new SoakReport(project);
     }
 
-    /** Packages actd, then runs rounds for that time; returns true if nothing failed. */
-    boolean run(double seconds, long firstSeed) throws IOException {
-        var packaging =
-                List.of("mvn", "-B", "-q", "-Dfast", "-DskipTests", "-pl", "node,multi-jvm-tests", "-am", "package");
+    /** Packages actd, then runs rounds of the matching tests for that time; returns true if nothing failed. */
+    boolean run(double seconds, long firstSeed, Pattern tests) throws IOException {
+        var selected = testNames().stream().filter(tests.asMatchPredicate()).toList();
+        if (selected.isEmpty()) {
+            System.out.println("multi-JVM tests: no class name matches " + tests);
+            return false;
+        }
+        var packaging = List.of(
+                "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,multi-jvm-tests -am package".split(" "));
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
         if (!succeeds(packaging, log)) {
             System.out.println("multi-JVM tests: packaging failed, see " + log);
             return false;
         }
         long terminate = System.nanoTime() + (long) (seconds * 1e9);
-        var rounds = new Rounds(testNames(), firstSeed);
+        var rounds = new Rounds(selected, firstSeed);
         boolean ok = true;
         for (var round = next(rounds, terminate); round.isPresent(); round = next(rounds, terminate)) {
             long startNanos = System.nanoTime();
@@ -125,6 +131,7 @@ final class RealProcesses {
         for (var command : round.commands(logs))
             if (!succeeds(command, logs.resolve("output.log"))) failed.add(command);
         var counts = countsSince(before);
+        counts.put(SoakReport.MINUTES, Math.round((System.nanoTime() - startNanos) / 60e9));
         if (!failed.isEmpty()) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round timed out
         report.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
         System.out.printf(

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A set of multi-JVM tests, run once with one seed.
  *
- * @param seed seeds the random requests of the clients
+ * @param seed seeds the random requests of the clients; if it is odd, the fault tests use TLS and authentication
  * @param testNames the names of test classes, and {@link #FAILOVER}
  * @param scale how many times as long as in {@code ./check} each test runs
  */
@@ -57,6 +57,7 @@ record Round(long seed, List<String> testNames, int scale) {
                 "-Dexcluded.tags=nothing",
                 "-Dfaults.seed=" + seed,
                 "-Dfaults.scale=" + scale,
+                "-Dfaults.secure=" + (seed % 2 != 0),
                 "-Dfaults.grace=" + GRACE_MILLIS);
     }
 

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Parameters;
         clock). Their counts are saved every ten minutes and at the end.
 
         Multi-JVM tests run in rounds of at most ten minutes. Each round has its own seed, and runs its tests one, \
-        two or three times as long as ./check does. A round that would not finish in time is not started.
+        two or three times as long as ./check does. With an odd seed, the fault tests use mutual TLS and \
+        authentication. A round that would not finish in time is not started.
 
         A failure prints the command that reproduces it; the first failed simulation is also shrunk. A failed round \
         keeps its logs in multi-jvm-tests/target/soak/SEED. After any failure the exit status is 1.
@@ -40,7 +42,7 @@ import picocli.CommandLine.Parameters;
         1. Control runs with disks that ignore syncs, and with members that keep their id on an empty disk. If \
         either goes undetected, the soak exits with status 3.
         2. A WAL of 64 KiB is truncated at every byte, and each of its bits is flipped.
-        3. All tests of all modules run in full, including those that ./check skips.
+        3. All tests of all modules run in full, including those that ./check skips, unless --skip-full-tests is given.
         """)
 public final class Soak implements Callable<Integer> {
     private static final int CONTROL_SEEDS = 40;
@@ -67,6 +69,15 @@ public final class Soak implements Callable<Integer> {
 
     @Option(names = "--real-processes", description = "runs only real processes")
     private boolean onlyRealProcesses;
+
+    @Option(names = "--skip-full-tests", description = "omits step 3")
+    private boolean skipFullTests;
+
+    @Option(
+            names = "--tests",
+            paramLabel = "REGEX",
+            description = "runs only the multi-JVM tests with these class names")
+    private Pattern tests = Pattern.compile(".*");
 
     @Option(names = "--seed", paramLabel = "FIRST", description = "the first seed")
     private long seed = Instant.now(clock).getEpochSecond() * 1000;
@@ -97,7 +108,7 @@ public final class Soak implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         boolean ok = onlyRealProcesses || simulate();
-        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).run(secondsPerPhase(), seed);
+        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).run(secondsPerPhase(), seed, tests);
         return ok ? 0 : 1;
     }
 
@@ -116,7 +127,7 @@ public final class Soak implements Callable<Integer> {
             System.exit(3);
         }
         boolean ok = checkWalCorruption();
-        ok &= new RealProcesses(Path.of("")).testInFull();
+        if (!skipFullTests) ok &= new RealProcesses(Path.of("")).testInFull();
         return run() && ok;
     }
 
@@ -189,7 +200,10 @@ public final class Soak implements Callable<Integer> {
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put(SoakReport.RUNS, result.seeds());
         counts.put(SoakReport.FAILED, (long) result.failures().size());
-        counts.put("hours", result.virtualSeconds() / 3600);
+        counts.put(SoakReport.MINUTES, result.virtualSeconds() / 60);
+        counts.put("operations checked", result.operations());
+        counts.put("killed", result.faults(Kind.KILL, Kind.OFF));
+        counts.put("disk lost", result.faults(Kind.DISK_LOST));
         counts.put("power lost", result.powerLosses());
         counts.put("power lost everywhere", result.faults(Kind.POWER_LOSS_OF_ALL));
         counts.put("bits flipped in logs and stores", result.faults(Kind.FLIPPED_BIT));

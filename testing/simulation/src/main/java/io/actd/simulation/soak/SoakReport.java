@@ -34,6 +34,9 @@ final class SoakReport {
 
     static final String FAILED = "failed runs";
 
+    /** The row with the duration of the runs; for simulations, in virtual time. */
+    static final String MINUTES = "minutes";
+
     private static final Pattern ROW = Pattern.compile("\\| ([^|]+) \\| ([\\d ]*) \\| ([\\d ]*) \\|");
     private static final String LAST = "Last run: ";
 
@@ -67,6 +70,7 @@ final class SoakReport {
                 lines.add(line.startsWith(LAST) ? LAST + run(seeds) : line);
             }
         }
+        remaining.values().removeIf(count -> count == 0);
         for (var row : remaining.entrySet()) {
             boolean simulated = environment == Environment.SIMULATED;
             lines.add(end++, row(row.getKey(), simulated ? row.getValue() : 0, simulated ? 0 : row.getValue()));
