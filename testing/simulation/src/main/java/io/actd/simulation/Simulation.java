@@ -343,7 +343,10 @@ public final class Simulation {
             onStartRejected(host, reason);
             return;
         }
-        var description = reason == null ? lastError : reason + "; " + lastError;
+        var causes = new StringBuilder();
+        for (var next = reason; next != null; next = next.getCause())
+            causes.append(next).append("; ");
+        var description = causes + lastError;
         if (cause == Host.ExitCause.EXITED && !host.mayHaveFailedOnDisk(description) && !host.isAllowedToExit())
             reportViolation("STAYS_UP " + host.name() + " exited unexpectedly: " + description);
         environment.after(random.nextLong(maxRestartDelayNanos), "restart", () -> {
