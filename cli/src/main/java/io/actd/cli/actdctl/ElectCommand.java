@@ -30,18 +30,18 @@ final class ElectCommand extends ClientCommand {
             observe();
             throw CommandException.error("elect: observer lost");
         }
-        var session = new Session(client(), TTL_SECONDS);
-        var leads = LockCommand.closeOnShutdown(session, client());
-        var request = CampaignRequest.newBuilder()
-                .setName(bytes(args.get(0)))
-                .setValue(bytes(args.get(1)))
-                .setLease(session.lease())
-                .build();
-        var elected = client().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
-        var own = session.read(elected.getLeader().getKey());
-        leads.set(true);
-        printResponse(own);
-        session.awaitExpiry();
+        try (var session = new Session(client(), TTL_SECONDS)) {
+            var request = CampaignRequest.newBuilder()
+                    .setName(bytes(args.get(0)))
+                    .setValue(bytes(args.get(1)))
+                    .setLease(session.lease())
+                    .build();
+            var elected = client().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
+            var own = session.read(elected.getLeader().getKey());
+            session.markAcquired();
+            printResponse(own);
+            session.awaitExpiry();
+        }
         throw CommandException.error("elect: session expired");
     }
 

@@ -1,14 +1,12 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
-import io.actd.cli.rpc.RpcClient;
 import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,15 +29,19 @@ final class LockCommand extends ClientCommand {
     int run() {
         if (args.isEmpty()) throw badArguments("lock takes a lock name argument and an optional command to execute");
         requireFormat("simple", "json", "protobuf", "fields");
-        var session = new Session(client(), ttlSeconds);
-        var held = closeOnShutdown(session, client());
+        try (var session = new Session(client(), ttlSeconds)) {
+            return lock(session);
+        }
+    }
+
+    private int lock(Session session) {
         var request = LockRequest.newBuilder()
                 .setName(bytes(args.getFirst()))
                 .setLease(session.lease())
                 .build();
         var own = session.read(
                 client().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
-        held.set(true);
+        session.markAcquired();
         if (args.size() > 1) return execute(own.getKvs(0));
         var printed = new GetCommand();
         printed.spec = spec;
@@ -47,23 +49,6 @@ final class LockCommand extends ClientCommand {
         flush();
         session.awaitExpiry();
         throw CommandException.error("session expired");
-    }
-
-    /**
-     * Revokes the session when the process is interrupted. The exit status is 0 if the returned flag has been set by
-     * then.
-     */
-    static AtomicBoolean closeOnShutdown(Session session, RpcClient client) {
-        var held = new AtomicBoolean();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            try (var own = new RpcClient(client.settings())) {
-                session.revokeWith(own);
-            } catch (RuntimeException e) {
-                // the lock is released when the lease expires
-            }
-            Runtime.getRuntime().halt(held.get() ? 0 : 1);
-        }));
-        return held;
     }
 
     private void unlock(KeyValue lock) {

@@ -10,13 +10,20 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import java.util.concurrent.Semaphore;
 
-/** A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. */
-final class Session {
+/**
+ * A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. It is revoked if the process
+ * is interrupted before {@link #close}.
+ */
+final class Session implements AutoCloseable {
     private final RpcClient client;
     private final long lease;
     /** Keeps the lease alive; exits when the lease expires or the stream fails. */
     private final Thread keepAliveThread;
+
+    private final Thread shutdownHook = new Thread(this::revokeAndExit);
+    private volatile boolean acquired;
 
     Session(RpcClient client, long ttlSeconds) {
         this.client = client;
@@ -25,6 +32,7 @@ final class Session {
         this.keepAliveThread = new Thread(() -> keepAlive(ttlSeconds), "lease");
         keepAliveThread.setDaemon(true);
         keepAliveThread.start();
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     private void keepAlive(long ttlSeconds) {
@@ -63,9 +71,29 @@ final class Session {
         }
     }
 
-    /** Revokes the lease, which deletes its keys, over another connection. */
-    void revokeWith(RpcClient other) {
-        var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
-        other.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
+    /** Records that the lock or the election was won, after which an interrupted process exits with status 0. */
+    void markAcquired() {
+        acquired = true;
+    }
+
+    private void revokeAndExit() {
+        try (var own = new RpcClient(client.settings())) {
+            var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+            own.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
+        } catch (RuntimeException e) {
+            // the keys are deleted when the lease expires
+        }
+        Runtime.getRuntime().halt(acquired ? 0 : 1);
+    }
+
+    /** Stops renewing the lease. If the process was interrupted, waits for it to exit instead. */
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException shuttingDown) {
+            new Semaphore(0).acquireUninterruptibly(); // the hook decides the exit status
+        }
+        keepAliveThread.interrupt();
     }
 }
