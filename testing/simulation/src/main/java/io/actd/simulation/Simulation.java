@@ -163,7 +163,8 @@ public final class Simulation {
         nemesis.healAll();
         long healedNanos = queue.now();
         load.stop();
-        if (!runUntil(this::isRepaired, REPAIR_TIMEOUT))
+        long slowNanos = Math.max(0, liveness.slowUntilNanos() - healedNanos);
+        if (!runUntil(this::isRepaired, REPAIR_TIMEOUT.plusNanos(slowNanos)))
             reportViolation("LIVENESS a membership change or repair did not complete within " + REPAIR_TIMEOUT);
         var finalChecks = new FinalChecks(plan, hosts, recorder, queue, random.split());
         finalChecks.start();
@@ -397,7 +398,7 @@ public final class Simulation {
                     FaultGenerator.maxClockDrift(plan.faults()),
                     MemberSettings.ELECTION_TIMEOUT.toNanos(),
                     MemberSettings.LEASE_CHECKPOINT_INTERVAL.toNanos(),
-                    stability::stableSinceNanos,
+                    () -> Math.max(stability.stableSinceNanos(), liveness.slowUntilNanos()),
                     Simulation.this::reportViolation);
             for (int i = 0; i < settings.leaseClients(); i++)
                 leaseClients.add(new LeaseClient(FIRST_LEASE_CLIENT_ID + i, leaseContext, random.split()));

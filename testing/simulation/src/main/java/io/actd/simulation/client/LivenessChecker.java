@@ -105,8 +105,13 @@ public final class LivenessChecker {
         return !majority.isEmpty() && atNanos >= majorityFaultFreeSinceNanos() + MAJORITY_RECOVERY_TIMEOUT.toNanos();
     }
 
+    /** Returns the end of the last slow sync, which may be long after the end of its fault. */
+    public long slowUntilNanos() {
+        return slowUntil(hosts);
+    }
+
     private long faultFreeSinceNanos() {
-        return Math.max(stableSince.getAsLong(), slowUntil(hosts));
+        return Math.max(stableSince.getAsLong(), slowUntilNanos());
     }
 
     private long majorityFaultFreeSinceNanos() {
