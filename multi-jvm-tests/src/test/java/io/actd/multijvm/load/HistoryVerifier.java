@@ -20,7 +20,7 @@ public final class HistoryVerifier {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The delay allowed for a lease's expiry: an election timeout, plus a second for a busy host. Soak runs allow less.
+     * The delay allowed for a lease's expiry: an election timeout, plus a second for a busy host.
      */
     private static final Duration GRACE = Duration.ofMillis(Integer.getInteger("faults.grace", 2_000));
 

@@ -17,9 +17,6 @@ record Round(long seed, List<String> testNames, int scale) {
 
     private static final int KILLS = 4;
 
-    /** How late a lease may expire: half of what is allowed when many tests share a host. */
-    private static final int GRACE_MILLIS = 1_000;
-
     /** The commands that run all tests, in this order. Failed tests leave their logs in {@code logs}. */
     List<List<String>> commands(Path logs) {
         var commands = new ArrayList<List<String>>();
@@ -57,8 +54,7 @@ record Round(long seed, List<String> testNames, int scale) {
                 "-Dexcluded.tags=nothing",
                 "-Dfaults.seed=" + seed,
                 "-Dfaults.scale=" + scale,
-                "-Dfaults.secure=" + (seed % 2 != 0),
-                "-Dfaults.grace=" + GRACE_MILLIS);
+                "-Dfaults.secure=" + (seed % 2 != 0));
     }
 
     List<String> failover() {

@@ -62,7 +62,6 @@ class RoundsTest {
                                 "-Dit.test=AIT,BIT",
                                 "-Dfaults.seed=7",
                                 "-Dfaults.scale=2",
-                                "-Dfaults.grace=1000",
                                 "-Dkept.logs=" + Path.of("/logs").toAbsolutePath())),
                 commands.toString());
         assertEquals(
