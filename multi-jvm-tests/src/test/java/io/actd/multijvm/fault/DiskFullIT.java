@@ -27,7 +27,7 @@ class DiskFullIT {
                 .load();
         ClusterMember full = cluster.followers().get(0);
         cluster.fillDisk(full, SOON_FULL);
-        load.sendBurst(60, 400, 128 << 10);
+        load.sendBurst(8, 400, 128 << 10); // few at a time, so that none times out with TLS
         full.awaitExitOnFullDisk();
         full.assertStartFailsOnFullDisk();
         load.awaitWrites(300);
