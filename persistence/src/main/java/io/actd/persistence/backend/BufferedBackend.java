@@ -190,14 +190,18 @@ public final class BufferedBackend implements AutoCloseable {
         delegate.write(batch, true);
     }
 
-    /** Flushes the buffer, then closes the backend. Writer thread only. */
+    /**
+     * Flushes the buffer, then closes the backend. A flush that has failed is not retried, because the storage engine
+     * would append to a log whose end is unknown; the WAL has its records. Writer thread only.
+     */
     @Override
     public void close() {
-        var inFlight = buffers.flushing;
-        if (inFlight != null) inFlight.run();
-        var last = beginFlush();
-        if (last != null) last.run();
-        delegate.close();
+        try (delegate) {
+            var inFlight = buffers.flushing;
+            if (inFlight != null && !inFlight.runUnlessFailed()) return;
+            var last = beginFlush();
+            if (last != null) last.run();
+        }
     }
 
     /** Closes the backend without flushing, for a store that a snapshot has replaced. */
@@ -208,6 +212,7 @@ public final class BufferedBackend implements AutoCloseable {
     /** A batch of buffered records that is being written to the backend. */
     public final class Flush implements Runnable {
         private final WriteBuffer buffer;
+        private boolean started;
         private boolean done;
 
         Flush(WriteBuffer buffer) {
@@ -218,12 +223,19 @@ public final class BufferedBackend implements AutoCloseable {
         @Override
         public synchronized void run() {
             if (done) return;
+            started = true;
             failpoints.hit("backend-before-flush");
             delegate.write(buffer.toBatch(), true);
             failpoints.hit("backend-after-flush");
             done = true;
             // The writer cannot begin another flush while this one is set, so no other thread replaces the buffers now.
             buffers = new Buffers(buffers.pending, null);
+        }
+
+        /** Returns whether the batch is durable. */
+        private synchronized boolean runUnlessFailed() {
+            if (!started) run();
+            return done;
         }
     }
 }

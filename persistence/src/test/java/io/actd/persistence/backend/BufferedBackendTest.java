@@ -11,6 +11,8 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.MemoryBackend;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -173,6 +175,25 @@ final class BufferedBackendTest {
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         flush(backend);
         assertEquals(List.of("backend-before-flush -", "backend-after-flush +"), current);
+    }
+
+    @Test
+    void closeAfterFailedFlush_writesNothing(@TempDir Path directory) {
+        var failpoints = new Failpoints();
+        var backend = new BufferedBackend(LevelDbBackend.open(directory, Clock.system(), new SystemDisk()), failpoints);
+        backend.put(Bucket.META, bytes("a"), bytes("1"));
+        failpoints.arm("backend-before-flush", hit -> {
+            throw new UncheckedIOException(new IOException("Input/output error"));
+        });
+        assertThrows(UncheckedIOException.class, () -> flush(backend));
+        failpoints.arm("backend-before-flush", hit -> {});
+        backend.put(Bucket.META, bytes("b"), bytes("2"));
+        backend.close();
+
+        try (var reopened = LevelDbBackend.open(directory, Clock.system(), new SystemDisk())) {
+            assertNull(reopened.get(Bucket.META, bytes("a")));
+            assertNull(reopened.get(Bucket.META, bytes("b")));
+        }
     }
 
     @Test

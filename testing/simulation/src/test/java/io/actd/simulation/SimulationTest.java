@@ -53,6 +53,7 @@ class SimulationTest {
             Plan.mixed(1795344202578L, 3), // MembershipTest: one of two voters left, and the other did not know
             Plan.mixed(1795344202953L, 3), // the same
             Plan.mixed(1795344201683L, 1), // the same
+            Plan.mixed(1798320016011L, 1), // BufferedBackendTest: a failed flush was retried during the shutdown
             Plan.mixed(1795298027938L, 3), // track record: the leader of two voters left while the other was down
             Plan.mixed(
                     1795344202301L, 1), // LinearizabilityCheckerTest: too many writes of unknown outcome for the search
