@@ -150,7 +150,10 @@ public final class Simulation {
     }
 
     private Report simulate() {
-        var network = new SimulatedNetwork(queue, random.split(), invariants::onSent);
+        var network = new SimulatedNetwork(queue, random.split(), message -> {
+            invariants.onSent(message);
+            liveness.onSent(message);
+        });
         var nemesis = new Nemesis(hosts, network, queue, stability, changes, corruptions, lostDisks);
         addMachines(network);
         nemesis.schedule(plan.faults());

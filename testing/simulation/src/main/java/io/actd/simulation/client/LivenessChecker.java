@@ -1,8 +1,12 @@
 package io.actd.simulation.client;
 
+import io.actd.actors.peer.PeerMessage;
+import io.actd.raft.Message;
 import io.actd.simulation.cluster.Host;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -20,10 +24,14 @@ public final class LivenessChecker {
      */
     public static final Duration MAJORITY_RECOVERY_TIMEOUT = Duration.ofSeconds(8);
 
+    /** The time from the last request to install a snapshot until the member serves calls. */
+    private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(2);
+
     private final LongSupplier now;
     private final LongSupplier stableSince;
     private final List<Host> hosts;
     private final Consumer<String> onViolation;
+    private final Map<Long, Long> lastInstallNanos = new HashMap<>();
     private List<Host> majority = List.of();
     private long majoritySince;
     private long lastFailedCallNanos;
@@ -84,9 +92,20 @@ public final class LivenessChecker {
                     "LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
     }
 
+    /**
+     * Records that a member is told to install a snapshot, and so cannot serve calls yet. If it has lost the snapshot in
+     * a crash, the leader repeats this for ten election timeouts before it sends the data again.
+     */
+    public void onSent(PeerMessage message) {
+        if (message instanceof PeerMessage.Raft(Message.InstallSnapshot install))
+            lastInstallNanos.put(install.to(), now.getAsLong());
+    }
+
     /** Checks that a call without a definite outcome is justified by a recent fault. */
     void onCallCompleted(Host host, long callNanos, CallResult result) {
         if (Recorder.isKnown(result) || !host.isInService()) return;
+        var installNanos = lastInstallNanos.get(host.memberId());
+        if (installNanos != null && callNanos < installNanos + INSTALL_TIMEOUT.toNanos()) return;
         var call = host.name() + " called at " + callNanos + ": " + result;
         if (hasRecovered(callNanos))
             onViolation.accept("AVAILABLE_WITHOUT_FAULTS " + call + ", but no fault since " + faultFreeSinceNanos());

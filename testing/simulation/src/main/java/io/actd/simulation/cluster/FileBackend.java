@@ -77,11 +77,12 @@ final class FileBackend implements Backend {
         var temporary = directory.resolve(NAME + ".tmp");
         disk.delete(temporary);
         file.close();
-        file = new BlockFile(disk.open(temporary));
-        file.append(encode(all));
-        file.sync();
+        var replacement = new BlockFile(disk.open(temporary));
+        replacement.append(encode(all));
+        replacement.sync();
         disk.rename(temporary, directory.resolve(NAME));
         disk.syncDirectory(directory);
+        file = replacement; // after a failure, writes must fail instead of going to a file that will be deleted
     }
 
     private static byte[] encode(WriteBatch batch) {

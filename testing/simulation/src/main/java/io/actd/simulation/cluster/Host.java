@@ -72,6 +72,7 @@ public final class Host {
     private MemberConfig config;
     private @Nullable MemberInstance instance;
     private boolean inService = true;
+    private boolean hasJoined;
     private boolean poweredOff;
     private boolean exitAllowed;
     private boolean lostState;
@@ -166,6 +167,7 @@ public final class Host {
         flags = flags.rejoinAs(id, flags.initialMembers());
         disk.replace();
         inService = true;
+        hasJoined = false;
         exitAllowed = false;
     }
 
@@ -177,6 +179,11 @@ public final class Host {
     /** Returns whether the member is being removed, or has been. */
     public boolean isAllowedToExit() {
         return exitAllowed || !inService;
+    }
+
+    /** Returns whether the member has yet to complete its first start, for which it needs other members. */
+    public boolean isJoining() {
+        return inService && !hasJoined && (instance == null || !instance.hasOpenedFiles());
     }
 
     /** Returns whether the member is a voter and knows a leader. */
@@ -306,6 +313,7 @@ public final class Host {
     }
 
     private void onProcessExit(ExitCause cause, @Nullable Throwable reason) {
+        hasJoined = !isJoining();
         instance = null;
         trace("exited: " + cause);
         clientPort.breakConnections();

@@ -112,7 +112,8 @@ public final class DiskCorruptions {
         corruption.stage = Stage.REPAIRING;
         stability.onFaultStarted();
         boolean replaceable = hosts.stream().filter(Host::isInService).count() >= 3
-                && hosts.stream().noneMatch(DiskCorruptions::knowsTooFewVoters);
+                && hosts.stream().noneMatch(DiskCorruptions::knowsTooFewVoters)
+                && hosts.stream().noneMatch(other -> other != host && other.isJoining());
         if (replaceable && corruption.replace)
             changes.replaceCorrupt(host, corruption.asLearner, stability::onFaultEnded);
         else process.after(random.nextLong(MAX_REPAIR_NANOS), "repair", () -> repair(corruption));
