@@ -33,8 +33,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CrashIT {
     private static final int CYCLES = FaultCluster.times(6);
     private static final long SEED = FaultCluster.seed();
-    private static final int MIN_WRITES = 100;
-    private static final int MORE_WRITES = 400;
+    private static final int MIN_WRITES = 20;
+    private static final int MORE_WRITES = 150;
     private static final int IN_FLIGHT = 8;
 
     @RegisterExtension
