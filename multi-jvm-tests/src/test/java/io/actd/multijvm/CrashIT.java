@@ -25,11 +25,12 @@ import io.actd.testkit.check.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The only member is killed under load. Use {@code -Dfaults.scale=20 -Dfaults.seed=7} for a long run. */
+/** The only member is killed under load, and again while it recovers. Use {@code -Dfaults.scale=20 -Dfaults.seed=7} for a long run. */
 class CrashIT {
     private static final int CYCLES = FaultCluster.times(6);
     private static final long SEED = FaultCluster.seed();
@@ -73,17 +74,29 @@ class CrashIT {
 
     private void killRepeatedly(SingleMember server, Load load) {
         SplittableRandom random = new SplittableRandom(SEED);
-        while (kills < CYCLES) {
+        ServerProcess process = server.process();
+        long startupNanos = Duration.ofSeconds(2).toNanos();
+        for (int i = 0; i < CYCLES; i++) {
             load.awaitWrites(MIN_WRITES + random.nextInt(MORE_WRITES));
-            assertEquals(ServerProcess.KILLED, server.process().kill9(), "the member exited before it was killed");
-            kills++;
-            server.process().restart();
+            kill(process);
+            process.relaunch();
+            LockSupport.parkNanos(random.nextLong(startupNanos)); // a random moment of the recovery
+            kill(process);
+            TestCounters.add("killed while starting", 1);
+            long begin = System.nanoTime();
+            process.restart();
+            startupNanos = System.nanoTime() - begin;
         }
+    }
+
+    private void kill(ServerProcess process) {
+        assertEquals(ServerProcess.KILLED, process.kill9(), "the member exited before it was killed");
+        kills++;
     }
 
     private void checkHistory(SingleMember server, Load load) {
         HistoryVerifier verifier = HistoryVerifier.verify(load);
-        System.out.printf("crash: %d cycles, %s, seed %d%n", kills, verifier.summary(), SEED);
+        System.out.printf("crash: %d kills, %s, seed %d%n", kills, verifier.summary(), SEED);
         assertEquals(List.of(), verifier.problems());
         try (EtcdClient client = server.connect()) {
             assertEquals(verifier.keyValues(), keyValues(client, verifier.lastRevision()));
