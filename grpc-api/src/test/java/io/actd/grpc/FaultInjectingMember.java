@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultInjectingMember implements MemberApi {
     private final MemberApi member;
     private volatile boolean leaderless;
+    private volatile boolean congested;
     private volatile long memberId;
     private final AtomicReference<@Nullable Command> missing = new AtomicReference<>();
     private final AtomicReference<@Nullable Command> overtaking = new AtomicReference<>();
@@ -59,6 +60,10 @@ final class FaultInjectingMember implements MemberApi {
         leaderChanges.set(true);
     }
 
+    void setCongested(boolean now) {
+        congested = now;
+    }
+
     void loseLeader(boolean lost) {
         leaderless = lost;
     }
@@ -67,6 +72,11 @@ final class FaultInjectingMember implements MemberApi {
     public RaftStatus status() {
         var status = member.status();
         return leaderless ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex()) : status;
+    }
+
+    @Override
+    public boolean isCongested() {
+        return congested || member.isCongested();
     }
 
     @Override

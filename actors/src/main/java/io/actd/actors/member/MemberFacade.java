@@ -153,6 +153,11 @@ final class MemberFacade implements MemberApi {
         submit(command, callback, new RaftNode.ProposeInTerm(term, command), null);
     }
 
+    @Override
+    public boolean isCongested() {
+        return pending.isCongested();
+    }
+
     /**
      * @param retryable the command if it may be proposed again; null if only this attempt may append it
      */

@@ -38,6 +38,7 @@ final class RequestDeadlines {
     void sweep(RaftStatus status, Membership membership) {
         long now = dependencies.environment().clock().nanoTime();
         long deadline = now - dependencies.settings().requestTimeout().toNanos();
+        dependencies.pending().checkDelay(now);
         int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);

@@ -211,6 +211,11 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
+    public boolean isCongested() {
+        return false;
+    }
+
+    @Override
     public long nextRequestId() {
         return requestIds.incrementAndGet();
     }

@@ -148,6 +148,7 @@ public final class KvService implements KV {
     }
 
     private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, UnaryCall call) {
+        proposer.checkNotCongested();
         var callback = call.writeCallback(member, encoding);
         if (!command.hasPutOptions()) proposer.propose(command, call, callback);
         else proposer.whenAllowed(Feature.EXTENSIONS, call, () -> proposer.propose(command, call, callback));

@@ -254,6 +254,15 @@ public final class Proposer {
         proposals.propose(command, callback.precededBy(() -> limits.release(cost)));
     }
 
+    /**
+     * Sheds a write to keys under overload. Lease, lock and maintenance commands do not call this.
+     *
+     * @throws RpcException {@link EtcdError#TOO_MANY_REQUESTS} if {@link ProposalApi#isCongested}
+     */
+    void checkNotCongested() {
+        if (proposals.isCongested()) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+    }
+
     /** Leaves the check of a call with a request ID to {@link #propose}, because it may be a retry. */
     boolean rejectIfNoSpace(InternalRaftRequest request, UnaryCall call) {
         return call.caller().requestId() == null && rejectIfNoSpace(request, (ResponseCallback) call);
