@@ -222,8 +222,8 @@ public final class BufferedBackend implements AutoCloseable {
         /** Writes and syncs the batch; afterwards the backend serves its records. Idempotent. */
         @Override
         public synchronized void run() {
-            if (done) return;
             started = true;
+            if (done) return;
             failpoints.hit("backend-before-flush");
             delegate.write(buffer.toBatch(), true);
             failpoints.hit("backend-after-flush");
