@@ -280,7 +280,7 @@ class EtcdctlIT {
             return "exit " + result.exitCode() + "\n"
                     + (status
                                     ? text.replaceAll("\\d+(\\.\\d+)*( [kMG]?B)?", "N")
-                                            .replaceAll("[ |+-]+", " ")
+                                            .replaceAll("[ |+─-]+", " ")
                                     : text)
                             .replaceAll(hash ? ", \\d+" : "\\z", hash ? ", HASH" : "");
         }
