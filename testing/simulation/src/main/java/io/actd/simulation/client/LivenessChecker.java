@@ -27,6 +27,9 @@ public final class LivenessChecker {
     /** The time from the last request to install a snapshot until the member serves calls. */
     private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(2);
 
+    /** For ten election timeouts, a leader does not send a snapshot again that a member has lost in a crash. */
+    static final Duration SNAPSHOT_RESEND_DELAY = Duration.ofSeconds(10);
+
     private final LongSupplier now;
     private final LongSupplier stableSince;
     private final List<Host> hosts;
@@ -92,10 +95,7 @@ public final class LivenessChecker {
                     "LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
     }
 
-    /**
-     * Records that a member is told to install a snapshot, and so cannot serve calls yet. If it has lost the snapshot in
-     * a crash, the leader repeats this for ten election timeouts before it sends the data again.
-     */
+    /** Records that a member is told to install a snapshot, which gives it more time to recover. */
     public void onSent(PeerMessage message) {
         if (message instanceof PeerMessage.Raft(Message.InstallSnapshot install))
             lastInstallNanos.put(install.to(), now.getAsLong());
@@ -105,13 +105,14 @@ public final class LivenessChecker {
     void onCallCompleted(Host host, long callNanos, CallResult result) {
         if (Recorder.isKnown(result) || !host.isInService()) return;
         var installNanos = lastInstallNanos.get(host.memberId());
-        if (installNanos != null && callNanos < installNanos + INSTALL_TIMEOUT.toNanos()) return;
+        boolean installing = installNanos != null && callNanos < installNanos + INSTALL_TIMEOUT.toNanos();
+        long atNanos = callNanos - (installing ? SNAPSHOT_RESEND_DELAY.toNanos() : 0);
         var call = host.name() + " called at " + callNanos + ": " + result;
-        if (hasRecovered(callNanos))
+        if (hasRecovered(atNanos))
             onViolation.accept("AVAILABLE_WITHOUT_FAULTS " + call + ", but no fault since " + faultFreeSinceNanos());
         if (!majority.contains(host)) return;
-        lastFailedCallNanos = Math.max(lastFailedCallNanos, callNanos);
-        if (hasMajorityRecovered(callNanos))
+        lastFailedCallNanos = Math.max(lastFailedCallNanos, atNanos);
+        if (hasMajorityRecovered(atNanos))
             onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", but the majority is healthy since "
                     + majorityFaultFreeSinceNanos());
     }

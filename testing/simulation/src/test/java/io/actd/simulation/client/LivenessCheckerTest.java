@@ -2,10 +2,13 @@ package io.actd.simulation.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutResponse;
+import io.actd.raft.Message;
+import io.actd.raft.SnapshotMetadata;
 import io.actd.simulation.MemberSettings;
 import io.actd.simulation.Plan;
 import io.actd.simulation.cluster.Host;
@@ -69,6 +72,17 @@ class LivenessCheckerTest {
         liveness.onCallCompleted(one, RECOVERED, UNKNOWN);
         liveness.onCallCompleted(one, RECOVERED, CallResult.NotSent.INSTANCE);
         assertEquals(List.of("AVAILABLE_WITHOUT_FAULTS", "AVAILABLE_WITHOUT_FAULTS"), rules);
+    }
+
+    @Test
+    void snapshotIsOfferedForever_excusesFailuresOnlyUntilItsResend() {
+        var offer = new PeerMessage.Raft(new Message.InstallSnapshot(2, 1, 1, SnapshotMetadata.NONE));
+        now = RECOVERED + LivenessChecker.SNAPSHOT_RESEND_DELAY.toNanos();
+        liveness.onSent(offer);
+        liveness.onCallCompleted(one, now - 1, UNKNOWN);
+        assertEquals(List.of(), rules);
+        liveness.onCallCompleted(one, now, UNKNOWN);
+        assertEquals(List.of("AVAILABLE_WITHOUT_FAULTS"), rules);
     }
 
     @Test
