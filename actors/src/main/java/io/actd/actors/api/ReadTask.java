@@ -1,6 +1,8 @@
 package io.actd.actors.api;
 
 import io.actd.protocol.EtcdError;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A read that waits until its index is applied. Exactly one of the two methods is called, once; neither may throw. */
 public interface ReadTask {
@@ -12,4 +14,12 @@ public interface ReadTask {
 
     /** Reports that the read cannot be served. Must not block. */
     void reject(EtcdError error);
+
+    /**
+     * Returns the IDs of leases if the read depends only on the requests that grant and revoke them; null if it depends
+     * on all entries. The leader runs such a read without waiting for other entries to be applied.
+     */
+    default @Nullable List<Long> leaseIds() {
+        return null;
+    }
 }

@@ -84,8 +84,8 @@ public final class PendingResponses {
     }
 
     /**
-     * Returns whether requests arrive faster than they are applied. Admitting more would delay the keep-alives and
-     * linearizable reads of all clients, which wait for the entries before them.
+     * Returns whether requests arrive faster than they are applied. Admitting more would delay the linearizable reads
+     * of all clients and the expiry of leases, which wait for the entries before them.
      */
     public boolean isCongested() {
         return delayed && size.get() >= MAX_DELAYED;

@@ -36,7 +36,17 @@ final class LeaseProposer {
      * from null on success or from the error.
      */
     void whenApplied(Function<@Nullable EtcdError, Lessor.Command> message) {
+        whenApplied(null, message);
+    }
+
+    /** Like {@link #whenApplied(Function)}, but waits only for the entries that {@link ReadTask#leaseIds} describes. */
+    void whenApplied(@Nullable List<Long> leaseIds, Function<@Nullable EtcdError, Lessor.Command> message) {
         reads.linearizableRead(new ReadTask() {
+            @Override
+            public @Nullable List<Long> leaseIds() {
+                return leaseIds;
+            }
+
             @Override
             public void run() {
                 lessor.tell(message.apply(null));
@@ -49,7 +59,7 @@ final class LeaseProposer {
         });
     }
 
-    /** Like {@link #whenApplied}, and also waits until all earlier proposals are applied. */
+    /** Like {@link #whenApplied(Function)}, and also waits until all earlier proposals are applied. */
     void whenProposalsApplied(long term, Function<@Nullable EtcdError, Lessor.Command> message) {
         var barrier = InternalRaftRequest.newBuilder().setLeaseCheckpoint(LeaseCheckpointRequest.getDefaultInstance());
         propose(

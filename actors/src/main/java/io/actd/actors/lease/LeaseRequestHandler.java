@@ -4,6 +4,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Serves keep-alive and TTL requests on the leader (spec L-10 to L-16). Confined to the {@link Lessor}. */
@@ -61,7 +62,9 @@ final class LeaseRequestHandler {
         }
         var lease = findApplied(leases, keepAlive.leaseId());
         if (!keepAlive.confirmed() && (lease == null || mayBeStale())) {
-            proposer.whenApplied(error -> new Lessor.KeepAliveChecked(keepAlive.asConfirmed(), error));
+            // Any write can grant or revoke an implicit lease.
+            var leaseIds = lease == null || lease.isImplicit() ? null : List.of(lease.id);
+            proposer.whenApplied(leaseIds, error -> new Lessor.KeepAliveChecked(keepAlive.asConfirmed(), error));
         } else if (lease == null) {
             responses.sendNotFound(keepAlive);
         } else if (lease.isExpired(leadership.nowMillis())) {

@@ -2,6 +2,9 @@ package io.actd.actors.lease;
 
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.Clock;
+import io.actd.protocol.EtcdError;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,15 +84,19 @@ final class LessorLeadership {
         leases = null;
     }
 
-    /** Starts to confirm that this member leads and has applied everything committed. One attempt at a time. */
+    /**
+     * Starts to confirm that this member leads and, unless it already has the expiry queue, that it has applied
+     * everything committed. One attempt at a time.
+     */
     void confirm() {
         confirmed = false;
         if (attempt != null) return;
         var started = new Object();
         attempt = started;
-        if (leases == null && term == restartedInTerm)
-            proposer.whenProposalsApplied(term, error -> new Lessor.LeadershipChecked(started, error));
-        else proposer.whenApplied(error -> new Lessor.LeadershipChecked(started, error));
+        Function<@Nullable EtcdError, Lessor.Command> checked = error -> new Lessor.LeadershipChecked(started, error);
+        if (leases != null) proposer.whenApplied(List.of(), checked);
+        else if (term == restartedInTerm) proposer.whenProposalsApplied(term, checked);
+        else proposer.whenApplied(checked);
     }
 
     /** Records the result of {@link #confirm}. Returns false, and ignores it, if it belongs to an earlier attempt. */

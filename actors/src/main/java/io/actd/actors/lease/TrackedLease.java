@@ -32,6 +32,11 @@ final class TrackedLease {
         this.grantId = grantId;
     }
 
+    /** See {@link io.actd.persistence.state.LeaseView.LeaseInfo#isImplicit}. */
+    boolean isImplicit() {
+        return grantId == id;
+    }
+
     boolean isExpired(long now) {
         return expiresAt <= now;
     }

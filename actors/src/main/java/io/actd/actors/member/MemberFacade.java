@@ -25,6 +25,7 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -283,6 +284,11 @@ final class MemberFacade implements MemberApi {
         public void reject(EtcdError error) {
             waitingReads.decrementAndGet();
             task.reject(error);
+        }
+
+        @Override
+        public @Nullable List<Long> leaseIds() {
+            return task.leaseIds();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.actd.actors.role;
 
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -10,6 +12,7 @@ import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
@@ -28,6 +31,7 @@ final class EffectExecutor {
     private final SnapshotInstaller installer;
     private final HeartbeatMonitor heartbeats;
     private final CommitNotifier notifier;
+    private final UnappliedLeaseChanges leaseChanges = new UnappliedLeaseChanges();
     private final Logger log;
 
     EffectExecutor(
@@ -79,16 +83,16 @@ final class EffectExecutor {
         return notifier;
     }
 
-    /** Executes the effects of one event, after which the core is in {@code term}, and starts the next WAL write. */
-    void execute(List<Effect> effects, long term) {
+    /** Executes the effects of one event, after which the core has {@code status}, and starts the next WAL write. */
+    void execute(List<Effect> effects, RaftStatus status) {
         for (var effect : effects) {
             switch (effect) {
-                case Effect.Persist persist -> wal.add(persist);
+                case Effect.Persist persist -> persist(persist, status);
                 case Effect.Send send -> send(send.message());
                 case Effect.Commit commit -> apply(commit.entries());
-                case Effect.ReadReady ready -> runReads(ready);
+                case Effect.ReadReady ready -> runReads(ready, status);
                 case Effect.ReadDropped dropped -> requests.onReadDropped(dropped.readId());
-                case Effect.ProposalDropped dropped -> requests.onProposalDropped(dropped, term);
+                case Effect.ProposalDropped dropped -> requests.onProposalDropped(dropped, status.term());
                 // The request is completed by its id when the entry is applied, whichever member leads by then.
                 case Effect.Appended appended -> {}
                 // The behaviors read the new role from the status, which is already published.
@@ -115,6 +119,13 @@ final class EffectExecutor {
         senders.stopAll();
         heartbeats.stop();
         notifier.stop();
+        leaseChanges.clear();
+    }
+
+    private void persist(Effect.Persist persist, RaftStatus status) {
+        if (status.isLeader())
+            leaseChanges.onAppended(persist.entries(), dependencies.state().appliedIndex());
+        wal.add(persist);
     }
 
     private void apply(List<Entry> entries) {
@@ -122,14 +133,26 @@ final class EffectExecutor {
         applier.tell(new Applier.Apply(entries));
     }
 
-    private void runReads(Effect.ReadReady ready) {
+    private void runReads(Effect.ReadReady ready, RaftStatus status) {
         var tasks = requests.takeReadyReads(ready.readId());
         if (tasks.isEmpty()) return;
         if (dependencies.state().appliedIndex() >= ready.readIndex()) {
             dependencies.applier().readExecutor().runAll(tasks);
-        } else {
-            applier.tell(new Applier.ReadAt(ready.readIndex(), tasks));
+            return;
         }
+        var byReadiness = tasks.stream().collect(Collectors.partitioningBy(task -> readsUnchangedLeases(task, status)));
+        dependencies.applier().readExecutor().runAll(byReadiness.get(true));
+        applier.tell(new Applier.ReadAt(ready.readIndex(), byReadiness.get(false)));
+    }
+
+    /** Once a leader has applied an entry of its term, it has appended all unapplied entries itself. */
+    private boolean readsUnchangedLeases(ReadTask task, RaftStatus status) {
+        var state = dependencies.state();
+        var leaseIds = task.leaseIds();
+        return leaseIds != null
+                && status.isLeader()
+                && state.appliedTerm() == status.term()
+                && leaseIds.stream().noneMatch(id -> leaseChanges.contains(id, state.appliedIndex()));
     }
 
     private void logDiskStall(long transferee) {

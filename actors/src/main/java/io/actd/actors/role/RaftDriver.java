@@ -131,7 +131,7 @@ final class RaftDriver {
             dependencies.metrics().leaderChanged();
             requests.deadlines().onLeaderElected();
         }
-        effects.execute(step.effects(), status().term());
+        effects.execute(step.effects(), status());
     }
 
     // ---- leadership

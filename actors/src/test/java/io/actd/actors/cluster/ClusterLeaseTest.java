@@ -5,18 +5,36 @@ import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.state.LeaseView.LeaseInfo;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.PutOptions;
+import io.actd.protocol.api.PutRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spec leases.md: the leader tracks lease expiry, but clients may call any member. */
 class ClusterLeaseTest {
+    private static final String VERSION = ServerVersion.CURRENT.toString();
+    private static final String APPLIER = "actor-applier";
+    private static final long UNCHANGED = 1;
+    private static final long REVOKED = 2;
+    private static final long GRANTED_AGAIN = 3;
+    private static final long IMPLICIT = 4;
+
     @TempDir
     Path dir;
 
@@ -68,6 +86,52 @@ class ClusterLeaseTest {
                     message -> message instanceof PeerMessage.LeaderResponse && lost.getAndIncrement() == 0);
             assertEquals(60, follower.keepAlive(7).getTTL());
             assertEquals(2, lost.get());
+        }
+    }
+
+    @Test
+    void leaderHasUnappliedEntries_keepAliveWaitsOnlyForChangesOfItsLease() { // spec L-13, track record L3, L7
+        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
+            cluster.all().forEach(member -> member.failpoints.arm(APPLIER, name -> {}));
+            cluster.all().forEach(TestMember::start);
+            var follower = cluster.follower();
+            var leader = cluster.leader();
+            var key = ByteString.copyFromUtf8("with a TTL");
+            for (long lease : List.of(UNCHANGED, REVOKED, GRANTED_AGAIN)) ok(leader.grant(lease, 60));
+            ok(leader.propose(request -> request.setPut(PutRequest.newBuilder().setKey(key))
+                    .setPutOptions(PutOptions.newBuilder().setLeaseId(IMPLICIT).setTtlSeconds(60))));
+            assertEquals(60, leader.keepAlive(IMPLICIT).getTTL());
+
+            var paused = new CompletableFuture<Void>();
+            var resumed = new CompletableFuture<Void>();
+            leader.failpoints.arm(APPLIER, name -> {
+                paused.complete(null);
+                resumed.join();
+            });
+            List<CompletableFuture<Outcome>> waiting;
+            try {
+                TestMember.awaitResult(paused);
+                for (long lease : List.of(REVOKED, GRANTED_AGAIN))
+                    ok(follower.propose(request -> request.setLeaseRevoke(
+                            LeaseRevokeRequest.newBuilder().setID(lease))));
+                ok(follower.grant(GRANTED_AGAIN, 30));
+                ok(follower.propose(request ->
+                        request.setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))));
+                waiting = Stream.of(REVOKED, GRANTED_AGAIN, IMPLICIT)
+                        .map(leader::keepAliveLater)
+                        .toList();
+
+                assertEquals(60, leader.keepAlive(UNCHANGED).getTTL());
+                assertEquals(60, follower.keepAlive(UNCHANGED).getTTL());
+            } finally {
+                resumed.complete(null);
+            }
+            assertEquals(
+                    List.of(0L, 30L, 0L),
+                    waiting.stream()
+                            .map(response ->
+                                    ok(LeaseKeepAliveResponse.class, response).getTTL())
+                            .toList());
         }
     }
 

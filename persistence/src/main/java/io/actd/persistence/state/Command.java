@@ -3,6 +3,8 @@ package io.actd.persistence.state;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.raft.Payload;
 import java.io.IOException;
@@ -66,7 +68,28 @@ public final class Command implements Payload {
             }
             return id;
         } catch (IOException e) {
-            throw new IllegalStateException("unreadable command of " + payload.bytes().length + " bytes", e);
+            throw unreadable(payload, e);
+        }
+    }
+
+    /** Returns the lease ID of a LeaseGrant or LeaseRevoke payload, and 0 for any other, without parsing all of it. */
+    public static long leaseIdOf(Payload payload) {
+        try {
+            var in = CodedInputStream.newInstance(payload.bytes());
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                switch (WireFormat.getTagFieldNumber(tag)) {
+                    case InternalRaftRequest.LEASE_GRANT_FIELD_NUMBER -> {
+                        return LeaseGrantRequest.parseFrom(in.readBytes()).getID();
+                    }
+                    case InternalRaftRequest.LEASE_REVOKE_FIELD_NUMBER -> {
+                        return LeaseRevokeRequest.parseFrom(in.readBytes()).getID();
+                    }
+                    default -> in.skipField(tag);
+                }
+            }
+            return 0;
+        } catch (IOException e) {
+            throw unreadable(payload, e);
         }
     }
 
@@ -96,8 +119,12 @@ public final class Command implements Payload {
             in.setRecursionLimit(RECURSION_LIMIT);
             return InternalRaftRequest.parseFrom(in);
         } catch (IOException e) {
-            throw new IllegalStateException("unreadable command of " + payload.bytes().length + " bytes", e);
+            throw unreadable(payload, e);
         }
+    }
+
+    private static IllegalStateException unreadable(Payload payload, IOException cause) {
+        return new IllegalStateException("unreadable command of " + payload.bytes().length + " bytes", cause);
     }
 
     @Override
