@@ -121,16 +121,23 @@ final class LeaseRequestHandler {
                 || state.membership().voters().stream().anyMatch(voter -> voter != member.memberId());
     }
 
-    /** Returns null also for a lease whose revocation is applied but whose {@link Lessor.Changed} has not arrived. */
+    /**
+     * Returns null also for a lease whose revocation is applied but whose {@link Lessor.Changed} has not arrived, even
+     * if its ID was granted again.
+     */
     private @Nullable TrackedLease findApplied(LeaseExpiryQueue leases, long leaseId) {
-        return member.state().leases().find(leaseId) == null ? null : leases.find(leaseId);
+        var info = member.state().leases().find(leaseId);
+        var lease = leases.find(leaseId);
+        return info != null && lease != null && info.grantId() == lease.grantId ? lease : null;
     }
 
     /** Tracks a lease whose grant is applied but whose {@link Lessor.Changed} has not arrived. */
     private void trackIfApplied(long leaseId) {
         var leases = leadership.leases();
-        if (leases == null || leases.find(leaseId) != null) return;
+        if (leases == null || findApplied(leases, leaseId) != null) return;
         var info = member.state().leases().find(leaseId);
-        if (info != null) leases.grant(leaseId, info.ttlSeconds(), info.grantId(), leadership.nowMillis());
+        if (info == null) return;
+        revoker.onRevoked(leaseId); // an earlier lease with this ID, if one is still tracked
+        leases.grant(leaseId, info.ttlSeconds(), info.grantId(), leadership.nowMillis());
     }
 }

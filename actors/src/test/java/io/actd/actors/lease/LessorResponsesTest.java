@@ -86,6 +86,19 @@ class LessorResponsesTest {
     }
 
     @Test
+    void secondGrantNotReportedYet_replacesTheFirst() { // spec L-13
+        fixture.member.enableAllFeatures();
+        fixture.grant(5, 60);
+        fixture.member.onChanges(changes -> {}); // the lessor has not heard of it yet
+        fixture.revoke(5);
+        fixture.grant(5, 10);
+        assertEquals(10, fixture.keepAlive(5).getTTL());
+        fixture.revoke(5);
+        fixture.grant(5, 20);
+        assertEquals(20, fixture.timeToLive(5).getGrantedTTL());
+    }
+
+    @Test
     void revocationCommittedButNotAppliedYet_isAwaited() { // spec L-13, track record L3
         fixture.grant(5, 60);
         fixture.member.holdReads();
