@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The only member is killed under load, and again while it recovers. Use {@code -Dfaults.scale=20 -Dfaults.seed=7} for a long run. */
+/** The only member is killed under load, and again while it starts. Use {@code -Dfaults.scale=20 -Dfaults.seed=7} for a long run. */
 class CrashIT {
     private static final int CYCLES = FaultCluster.times(6);
     private static final long SEED = FaultCluster.seed();
@@ -80,7 +80,7 @@ class CrashIT {
             load.awaitWrites(MIN_WRITES + random.nextInt(MORE_WRITES));
             kill(process);
             process.relaunch();
-            LockSupport.parkNanos(random.nextLong(startupNanos)); // a random moment of the recovery
+            LockSupport.parkNanos(random.nextLong(startupNanos)); // a random moment of the start
             kill(process);
             TestCounters.add("killed while starting", 1);
             long begin = System.nanoTime();
