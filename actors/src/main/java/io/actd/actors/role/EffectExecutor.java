@@ -11,8 +11,8 @@ import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
@@ -140,9 +140,14 @@ final class EffectExecutor {
             dependencies.applier().readExecutor().runAll(tasks);
             return;
         }
-        var byReadiness = tasks.stream().collect(Collectors.partitioningBy(task -> readsUnchangedLeases(task, status)));
-        dependencies.applier().readExecutor().runAll(byReadiness.get(true));
-        applier.tell(new Applier.ReadAt(ready.readIndex(), byReadiness.get(false)));
+        var runnable = new ArrayList<ReadTask>();
+        var waiting = new ArrayList<ReadTask>();
+        for (var task : tasks) {
+            if (readsUnchangedLeases(task, status)) runnable.add(task);
+            else waiting.add(task);
+        }
+        dependencies.applier().readExecutor().runAll(runnable);
+        applier.tell(new Applier.ReadAt(ready.readIndex(), waiting));
     }
 
     /** Once a leader has applied an entry of its term, it has appended all unapplied entries itself. */
