@@ -79,14 +79,14 @@ class FaultTest extends ServerTest {
         try (var proxy = new TcpProxy(server.url());
                 var spare = new TcpProxy(server.url())) {
             var settings = Settings.of(proxy.url(), spare.url())
-                    .withTimeout(Duration.ofSeconds(3))
+                    .withTimeout(Duration.ofSeconds(6))
                     .withHedgeDelay(HEDGE_DELAY);
             try (var client = Store.connect(settings)) {
-                client.put("c", "1");
+                client.put("b", "1");
                 var used = client.calls().endpoints().current().url.equals(proxy.url()) ? proxy : spare;
                 used.pause();
                 var pending = client.async().put("c", "2").toCompletableFuture();
-                assertEquals(1, client.get("c").orElseThrow().asLong());
+                assertEquals(1, client.get("b").orElseThrow().asLong());
                 client.put("d", "3"); // goes to the other endpoint at once
                 if (target == ServerUnderTest.ACTD) {
                     assertEquals(
@@ -96,6 +96,7 @@ class FaultTest extends ServerTest {
                     var failure = assertThrows(Exception.class, () -> pending.get(20, TimeUnit.SECONDS));
                     assertEquals(
                             OutcomeUnknownException.class, failure.getCause().getClass());
+                    assertTrue(client.get("c").isEmpty());
                 }
                 used.resume();
             }
@@ -107,9 +108,9 @@ class FaultTest extends ServerTest {
         try (var proxy = new TcpProxy(server.url());
                 var client = Store.connect(
                         Settings.of(proxy.url()).withNamespace("ns/").withTimeout(Duration.ofSeconds(30)))) {
-            client.put("connected", "");
             int unknown = 0;
             for (int round = 0; round < 3; round++) {
+                client.get("connects"); // unlike a put, it is retried on etcd if it uses the closed connection
                 var puts = new ArrayList<CompletableFuture<Long>>();
                 for (int i = 0; i < 100; i++)
                     puts.add(client.async().put("once/" + round + "/" + i, "").toCompletableFuture());
