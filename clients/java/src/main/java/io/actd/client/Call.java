@@ -182,8 +182,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             if (finished || isDone()) return;
             endpoint = calls.endpoints().next(tried);
             if (endpoint == null) {
-                if (!running.isEmpty()) return;
+                // The running attempts may never get a response, so the other endpoints are tried again.
                 tried.clear();
+                for (var attempt : running) tried.add(attempt.endpoint);
                 backOff();
                 return;
             }
@@ -483,6 +484,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 synchronized (Call.this) {
                     running.remove(this);
                     mayBeExecuted = true; // a hedge may be rejected before the call completes
+                    // If this attempt was overdue too, later calls would start at an endpoint that has not responded.
+                    for (var other : running)
+                        if (other.overdueReported) calls.endpoints().failOver(other.endpoint);
                 }
                 succeed(response);
             } else {

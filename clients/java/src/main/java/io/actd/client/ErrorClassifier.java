@@ -29,6 +29,7 @@ final class ErrorClassifier {
             "etcdserver: not leader",
             "etcdserver: rpc not supported for learner",
             "etcdserver: too many requests",
+            "etcdserver: unhealthy cluster",
             "raft proposal dropped");
 
     private static final Set<String> TOKEN_ERRORS = Set.of(

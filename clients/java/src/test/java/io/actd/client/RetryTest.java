@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.client.ErrorClassifier.Action;
@@ -13,21 +14,26 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.testkit.Polling;
+import io.actd.testkit.TcpProxy;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +107,11 @@ class RetryTest {
     }
 
     @Test
+    void membershipChangeInUnhealthyCluster_isRetried() {
+        assertEquals(Action.FAIL_OVER, ErrorClassifier.classify(status(EtcdError.UNHEALTHY)));
+    }
+
+    @Test
     void rejectionByOneMemberAfterLostResponse_isRetried() {
         Collections.addAll(
                 putErrors,
@@ -109,6 +120,43 @@ class RetryTest {
                 status(EtcdError.TOO_MANY_OPS),
                 Status.RESOURCE_EXHAUSTED.withDescription("grpc: received message larger than max"));
         assertEquals(REVISION, client.put("a", ""));
+    }
+
+    /** Runs a test with a client of two endpoints, after the current one has stopped responding. */
+    private void withUnresponsiveEndpoint(Consumer<Store> test) throws IOException {
+        var url = "http://127.0.0.1:" + server.getPort();
+        try (var first = new TcpProxy(url);
+                var second = new TcpProxy(url);
+                var hedging = Store.connect(Settings.of(first.url(), second.url())
+                        .withTimeout(Duration.ofSeconds(10)) // ends before a failed keep-alive closes the connection
+                        .withHedgeDelay(Duration.ofMillis(200)))) {
+            hedging.put("connects", "");
+            (hedging.calls().endpoints().current().url.equals(first.url()) ? first : second).pause();
+            test.accept(hedging);
+        }
+    }
+
+    @Test
+    void hedgeFailsWhileFirstAttemptHangs_isRetried() throws IOException {
+        withUnresponsiveEndpoint(hedging -> {
+            Collections.addAll(putErrors, status(EtcdError.NO_LEADER), LOST);
+            assertEquals(REVISION, hedging.put("a", ""));
+        });
+    }
+
+    @Test
+    void slowHedgeSucceeds_laterCallsStartAtItsEndpoint() throws IOException {
+        withUnresponsiveEndpoint(hedging -> {
+            var endpoints = hedging.calls().endpoints();
+            var unresponsive = endpoints.current();
+            mayRespond = new CompletableFuture<>();
+            var put = hedging.async().put("a", "").toCompletableFuture();
+            Polling.await("the hedge is overdue", Duration.ofSeconds(10), () -> Optional.of(unresponsive)
+                    .filter(endpoint -> mayRespond.getNumberOfDependents() > 0 && endpoints.current() == endpoint));
+            mayRespond.complete(null);
+            assertEquals(REVISION, put.join());
+            assertNotSame(unresponsive, endpoints.current());
+        });
     }
 
     @Test
