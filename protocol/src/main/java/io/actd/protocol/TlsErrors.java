@@ -1,5 +1,6 @@
 package io.actd.protocol;
 
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -31,6 +32,14 @@ public record TlsErrors(String caOption, String identityOption) {
             }
         }
         return Optional.ofNullable(explanation);
+    }
+
+    /** Whether the failure says only that the server closed or reset the connection. */
+    public static boolean isClosedByPeer(Throwable cause) {
+        var text = String.valueOf(cause.getMessage());
+        return cause instanceof ClosedChannelException
+                || text.contains("Connection reset")
+                || text.contains("Broken pipe");
     }
 
     /** The explanation for a server that closes a new connection without a response. */

@@ -1,5 +1,6 @@
 package io.actd.cli.rpc;
 
+import io.actd.protocol.TlsErrors;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.StatusRequest;
 import io.grpc.ConnectivityState;
@@ -95,8 +96,9 @@ final class Channels {
             call.next(TimeUnit.SECONDS.toNanos(1));
             return new IOException("the connection failed");
         } catch (RpcException e) {
-            var closed = RpcException.TLS_ERRORS.closedImmediately();
-            return new IOException(e.getCause() == null ? closed : e.text(), e.getCause());
+            var cause = e.getCause();
+            boolean closed = cause == null || TlsErrors.isClosedByPeer(cause);
+            return new IOException(closed ? RpcException.TLS_ERRORS.closedImmediately() : e.text(), cause);
         }
     }
 }

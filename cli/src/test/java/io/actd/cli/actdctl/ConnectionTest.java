@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Actd;
+import io.actd.testkit.Polling;
 import io.actd.testkit.TestCa;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -92,7 +94,10 @@ class ConnectionTest {
     @Test
     void failedHandshake_namesTheMissingFlag() {
         assertFails("specify the CA with --cacert", new ActdctlRunner(url).run("get", "k"));
-        assertFails("use --cert and --key", new ActdctlRunner(url).run("get", "k", "--cacert", file("ca.crt")));
+        // A connection reset can overtake the TLS alert.
+        Polling.await("the advice", Duration.ofMinutes(1), () -> Optional.of(
+                        new ActdctlRunner(url).run("get", "k", "--cacert", file("ca.crt")))
+                .filter(result -> result.exitCode() == 1 && result.err().contains("use --cert and --key")));
         assertFails("use https://", new ActdctlRunner(url.replace("https:", "http:")).run("get", "k"));
     }
 

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.net.URI;
-import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -73,18 +72,11 @@ final class Endpoint {
         boolean unresolved = String.valueOf(status.getDescription()).startsWith("Unable to resolve host");
         if (unresolved || (cause == null && status.getCode() != Status.Code.UNAVAILABLE))
             return ErrorClassifier.text(status);
-        if (cause == null || isClosedByPeer(cause))
+        if (cause == null || TlsErrors.isClosedByPeer(cause))
             return secure ? CLOSED_IN_HANDSHAKE : TLS_ERRORS.closedImmediately();
         return TLS_ERRORS
                 .explain(cause)
                 .orElseGet(() -> Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
-    }
-
-    private static boolean isClosedByPeer(Throwable cause) {
-        var text = String.valueOf(cause.getMessage());
-        return cause instanceof ClosedChannelException
-                || text.contains("Connection reset")
-                || text.contains("Broken pipe");
     }
 
     /** Reconnects at once. After failures gRPC backs off for up to two minutes, which is too long for a new call. */
