@@ -67,7 +67,10 @@ class ReadmeIT {
 
     @Test
     void clusterSection_works() throws IOException {
+        run("export ETCD_ELECTION_TIMEOUT=3000"); // a leadership transfer must finish within it
         runSection("Run a cluster");
+        String members = run("bin/actdctl member list");
+        assertTrue(members.contains("started, m4"), members);
     }
 
     private void runSection(String title) throws IOException {
