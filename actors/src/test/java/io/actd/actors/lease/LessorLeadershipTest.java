@@ -135,6 +135,18 @@ class LessorLeadershipTest {
     }
 
     @Test
+    void stalledLeaderWithUnappliedWrites_confirmsWithoutWaitingForThem() { // spec L-13, track record L3
+        fixture.promote(2);
+        fixture.grant(1, 60);
+        fixture.member.holdReadsOfWholeStore();
+        fixture.stall(Duration.ofSeconds(20));
+        assertEquals(
+                60,
+                LessorFixture.ok(LeaseKeepAliveResponse.class, fixture.keepAliveLater(1))
+                        .getTTL());
+    }
+
+    @Test
     void leadershipSeenBeforeThePromotion_makesRequestsWaitForIt() {
         fixture.grant(1, 10);
         fixture.member.lead(2);

@@ -45,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     private @Nullable EtcdError proposalError;
     private @Nullable EtcdError readError;
     private boolean holdProposals;
-    private boolean holdReads;
+    private Predicate<ReadTask> holdRead = read -> false;
     private long index;
     private MemoryBudgets memory;
     private volatile Executor executor = Runnable::run;
@@ -139,7 +140,12 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     synchronized void holdReads() {
-        holdReads = true;
+        holdRead = read -> true;
+    }
+
+    /** Holds the reads that would wait for a backlog of writes that change no lease. */
+    synchronized void holdReadsOfWholeStore() {
+        holdRead = read -> read.leaseIds() == null;
     }
 
     synchronized int heldReads() {
@@ -147,7 +153,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     synchronized void releaseReads() {
-        holdReads = false;
+        holdRead = read -> false;
         for (var read = heldReads.poll(); read != null; read = heldReads.poll()) read.run();
     }
 
@@ -237,7 +243,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     @Override
     public synchronized void linearizableRead(ReadTask task) {
         if (readError != null) task.reject(readError);
-        else if (holdReads) heldReads.add(task);
+        else if (holdRead.test(task)) heldReads.add(task);
         else task.run();
     }
 
