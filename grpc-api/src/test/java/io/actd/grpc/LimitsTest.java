@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -464,9 +466,9 @@ class LimitsTest {
                     1,
                     "/etcdserverpb.KV/Put",
                     PutRequest.newBuilder().setKey(bytes("k")).build());
-            next(socket, DATA);
             send(socket, PING, 1, 0, ping);
-            assertEquals(1, ByteBuffer.wrap(next(socket, GOAWAY)).getInt());
+            var frames = nextOfEach(socket, DATA, GOAWAY);
+            assertEquals(1, ByteBuffer.wrap(frames.get(GOAWAY)).getInt());
             assertTrue(awaitClosed(socket));
             stopped.toCompletableFuture().get();
         }
@@ -485,13 +487,19 @@ class LimitsTest {
 
     /** The payload of the next frame of this type. */
     private static byte[] next(Socket socket, int type) throws IOException {
+        return nextOfEach(socket, type).get(type);
+    }
+
+    /** Reads until a frame of each type has arrived, in any order; returns the payloads by type. */
+    private static Map<Integer, byte[]> nextOfEach(Socket socket, Integer... types) throws IOException {
         var frames = new DataInputStream(socket.getInputStream());
-        while (true) {
+        var payloads = new HashMap<Integer, byte[]>();
+        while (!payloads.keySet().containsAll(List.of(types))) {
             int lengthAndType = frames.readInt();
             frames.skipNBytes(5);
-            var payload = frames.readNBytes(lengthAndType >>> 8);
-            if ((lengthAndType & 0xff) == type) return payload;
+            payloads.put(lengthAndType & 0xff, frames.readNBytes(lengthAndType >>> 8));
         }
+        return payloads;
     }
 
     /** Sends a complete request without reading its response. */

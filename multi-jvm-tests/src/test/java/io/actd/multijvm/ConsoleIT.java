@@ -64,7 +64,8 @@ class ConsoleIT {
         if (!Browser.isInstalled()) return;
         files = servers.newDirectory();
         var cluster = new SecureCluster(servers, servers.newDirectory());
-        members = cluster.start("--client-cert-auth=false", "--trusted-ca-file=", "--bcrypt-cost=4");
+        members = cluster.start(
+                "--client-cert-auth=false", "--trusted-ca-file=", "--bcrypt-cost=4", "--election-timeout=3000");
         browser = new Browser(files);
         follower = members.getFirst();
         if (leader() == follower) follower = members.getLast();

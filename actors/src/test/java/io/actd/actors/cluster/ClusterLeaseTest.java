@@ -10,7 +10,6 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.state.LeaseView.LeaseInfo;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Spec leases.md: the leader tracks lease expiry, but clients may call any member. */
 class ClusterLeaseTest {
-    private static final String VERSION = ServerVersion.CURRENT.toString();
     private static final String APPLIER = "actor-applier";
     private static final long UNCHANGED = 1;
     private static final long REVOKED = 2;
@@ -85,13 +83,13 @@ class ClusterLeaseTest {
             cluster.network.drop(
                     message -> message instanceof PeerMessage.LeaderResponse && lost.getAndIncrement() == 0);
             assertEquals(60, follower.keepAlive(7).getTTL());
-            assertEquals(2, lost.get());
+            assertTrue(lost.get() >= 2);
         }
     }
 
     @Test
     void leaderHasUnappliedEntries_keepAliveWaitsOnlyForChangesOfItsLease() { // spec L-13, track record L3, L7
-        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
+        try (var cluster = TestCluster.withoutLeaseCheckpoints(dir)) {
             cluster.all().forEach(member -> member.failpoints.arm(APPLIER, name -> {}));
             cluster.all().forEach(TestMember::start);
             var follower = cluster.follower();

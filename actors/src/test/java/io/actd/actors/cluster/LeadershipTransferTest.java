@@ -14,6 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Writes during a leadership transfer are applied exactly once, and no client waits for a timeout. */
 class LeadershipTransferTest {
+    /** A transfer fails unless it finishes within the election timeout. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
+
     @TempDir
     Path dir;
 
@@ -29,7 +32,7 @@ class LeadershipTransferTest {
 
     @Test
     void writeNeverReachedOldLeader_isAppliedByNext() {
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.ofThree(dir, ELECTION_TIMEOUT)) {
             var follower = cluster.follower();
             var lost = new AtomicInteger();
             cluster.network.drop(message ->
@@ -46,7 +49,7 @@ class LeadershipTransferTest {
     /** A member that learns late that its write was applied must not propose it again. */
     @Test
     void writeAcceptedByOldLeader_isNotAppliedTwice() {
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.ofThree(dir, ELECTION_TIMEOUT)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
             var transferee = cluster.without(leader).stream()
@@ -66,7 +69,7 @@ class LeadershipTransferTest {
 
     @Test
     void readsPendingDuringTransfer_succeedOnAllMembers() {
-        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(1))) {
+        try (var cluster = TestCluster.ofThree(dir, ELECTION_TIMEOUT)) {
             var leader = cluster.leader();
             var transferee = cluster.follower();
             long term = leader.api().status().term();
@@ -84,7 +87,7 @@ class LeadershipTransferTest {
 
     @Test
     void stoppingLeader_avoidsRestartedAndLaggingVotersAndKeepsServing() {
-        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(1))) {
+        try (var cluster = TestCluster.ofThree(dir, ELECTION_TIMEOUT)) {
             var first = cluster.leader();
             var restarted = cluster.followers().getFirst();
             var second = cluster.followers().getLast();

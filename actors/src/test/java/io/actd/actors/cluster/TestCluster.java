@@ -38,7 +38,6 @@ final class TestCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final long CLUSTER_ID = 0xc1;
     private static final String VERSION = ServerVersion.CURRENT.toString();
-    private static final Duration LEASE_CHECKPOINTS = Duration.ofSeconds(2);
     /** More revisions than most tests write. */
     private static final long KEPT_REVISIONS = 100_000;
 
@@ -51,6 +50,7 @@ final class TestCluster implements AutoCloseable {
     private final Map<Long, TestMember> members = new TreeMap<>();
     private String divergenceReason = "";
     private CorruptionCheckSettings corruptionChecks = CorruptionCheckSettings.NONE;
+    private Duration leaseCheckpointInterval = Duration.ofSeconds(2);
 
     private TestCluster(Path dir, MemberConfig.Reconfiguration reconfiguration, Duration electionTimeout) {
         this.electionTimeout = electionTimeout;
@@ -75,9 +75,14 @@ final class TestCluster implements AutoCloseable {
     static TestCluster ofThree(Path dir, CorruptionCheckSettings checks) {
         var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
         cluster.corruptionChecks = checks;
-        var initialMembers = List.of(initialMember(1), initialMember(2), initialMember(3));
-        initialMembers.forEach(self -> cluster.add(self, MemberConfig.Start.BOOTSTRAP, initialMembers, VERSION));
-        return started(cluster);
+        return started(cluster.addThree(VERSION, VERSION, VERSION));
+    }
+
+    /** Three members whose keep-alives never propose an entry; none is started. */
+    static TestCluster withoutLeaseCheckpoints(Path dir) {
+        var cluster = new TestCluster(dir, UNCHECKED, Duration.ofSeconds(3));
+        cluster.leaseCheckpointInterval = Duration.ZERO;
+        return cluster.addThree(VERSION, VERSION, VERSION);
     }
 
     /** Bootstraps three members that use TCP, with this capacity in the queue to each peer. */
@@ -116,12 +121,15 @@ final class TestCluster implements AutoCloseable {
 
     private static TestCluster ofThreeVersions(
             Path dir, MemberConfig.Reconfiguration reconfiguration, Duration electionTimeout, String... versions) {
-        var cluster = new TestCluster(dir, reconfiguration, electionTimeout);
+        return new TestCluster(dir, reconfiguration, electionTimeout).addThree(versions);
+    }
+
+    private TestCluster addThree(String... versions) {
         var initialMembers = List.of(initialMember(1), initialMember(2), initialMember(3));
         for (int i = 0; i < versions.length; i++) {
-            cluster.add(initialMembers.get(i), MemberConfig.Start.BOOTSTRAP, initialMembers, versions[i]);
+            add(initialMembers.get(i), MemberConfig.Start.BOOTSTRAP, initialMembers, versions[i]);
         }
-        return cluster;
+        return this;
     }
 
     /** Starts a stopped member again, with another version. */
@@ -184,7 +192,7 @@ final class TestCluster implements AutoCloseable {
                 .snapshotCount(1000)
                 .catchupEntries(500)
                 .quotaBytes(0)
-                .leaseCheckpointInterval(LEASE_CHECKPOINTS)
+                .leaseCheckpointInterval(leaseCheckpointInterval)
                 .autoCompaction(new MemberConfig.AutoCompaction.Revisions(KEPT_REVISIONS))
                 .reconfiguration(reconfiguration)
                 .serverVersion(version)

@@ -45,7 +45,7 @@ class RecordedCommandsTest {
         return text.replace(endpoint, "ENDPOINT")
                 .replaceAll("\\b[0-9]{15,20}\\b", "ID")
                 .replaceAll("\\b[0-9a-f]{15,16}\\b", "HEX")
-                .replaceAll("[0-9.]+(ms|µs)", "TIME")
+                .replaceAll("[0-9.]+(ms|µs)|[0-9]+\\.[0-9]+s", "TIME")
                 .replaceAll("remaining\\([0-9]+s\\)", "")
                 .replaceAll("http://127.0.0.1:[0-9]+", "URL")
                 .replaceAll("(raft_term\":|RaftTerm\" : )[0-9]+", "$1T");

@@ -78,7 +78,8 @@ class ServiceCommandsTest {
                 ("[{'service':'web','address':'%s','published':true,'status':'passing','check':'%s','output':'%s','since':0}]\n")
                         .formatted(address, type, output)
                         .replace('\'', '"'),
-                awaitListed("web", "passing").replaceAll("\"since\":\\d+", "\"since\":0"));
+                awaitListed("web", "\"published\":true,\"status\":\"passing\"")
+                        .replaceAll("\"since\":\\d+", "\"since\":0"));
         run("service deregister web ADDRESS");
         assertEquals("[]\n", list("web"));
     }

@@ -23,6 +23,7 @@ class TimeTravelCommandsTest {
     static void start(@TempDir Path directory) throws Exception {
         server = TestServer.start(directory);
         tool = new ActdctlRunner(server.clientUrls().getFirst());
+        tool.run("put", "ready", ""); // follows the cluster version, without which revisions have no exact time
         beforeFirstWrite = betweenWrites();
     }
 

@@ -36,13 +36,15 @@ class TwoMembersTest {
         m1 = start("m1", directory);
         db = other.get();
         tool = new ActdctlRunner(url(m1) + "," + url(db));
-        assertEquals("OK\n", tool.run("put", "k", "v").out()); // both members have now applied their names
+        assertEquals("OK\n", tool.run("put", "k", "v").out());
+        assertEquals("k\nv\n", new ActdctlRunner(url(db)).run("get", "k").out()); // both have now applied the names
     }
 
     private Actd start(String name, Path directory) throws Exception {
         var cluster = "m1=" + peerUrls.get("m1") + ",db=" + peerUrls.get("db");
         var flags = MemberFlags.of(
                 name, directory.resolve(name), "http://127.0.0.1:" + Ports.free(), peerUrls.get(name), cluster);
+        flags.put("election-timeout", "2000"); // a leadership transfer must finish within it
         return Actd.start(flags);
     }
 
@@ -97,7 +99,7 @@ class TwoMembersTest {
     void noQuorum_namesTheMissingMember() {
         var missing = "db (" + id("db") + ") at " + url(db) + " is unreachable\n";
         loseQuorum();
-        var put = tool.run("put", "k", "v", "--command-timeout", "200ms");
+        var put = tool.run("put", "k", "v", "--command-timeout=200ms", "--dial-timeout=30s");
         assertEquals(1, put.exitCode());
         assertTrue(
                 put.err()
@@ -106,7 +108,7 @@ class TwoMembersTest {
                 put.err());
         assertTrue(put.err().contains(missing), put.err());
         assertTrue(new ActdctlRunner(url(m1))
-                .run("endpoint", "health", "--command-timeout", "200ms")
+                .run("endpoint", "health", "--command-timeout=200ms", "--dial-timeout=30s")
                 .err()
                 .contains(missing));
     }
@@ -116,7 +118,7 @@ class TwoMembersTest {
         tool.run("user", "add", "root:secret");
         assertEquals(0, tool.run("auth", "enable").exitCode());
         loseQuorum();
-        var get = tool.run("get", "k", "--user", "root:secret", "--command-timeout", "200ms");
+        var get = tool.run("get", "k", "--user", "root:secret", "--command-timeout=200ms", "--dial-timeout=30s");
         assertTrue(get.err().contains("\n" + url(m1) + " has no leader. A quorum needs"), get.err());
     }
 

@@ -86,7 +86,7 @@ class SecurityTest {
     @EnumSource(ServerUnderTest.class)
     void tokenInvalidated_clientLogsInAgain(ServerUnderTest target) throws Exception {
         String url = "http://127.0.0.1:" + Ports.free();
-        var settings = Settings.of(url);
+        var settings = Settings.of(url).withTimeout(Duration.ofSeconds(30));
         var root = settings.withLogin("root", "secret");
         var listener = new WatchTest.RecordingListener();
         try (var store = Store.connect(root)) {

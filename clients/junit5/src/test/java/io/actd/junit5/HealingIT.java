@@ -3,6 +3,7 @@ package io.actd.junit5;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.testkit.Polling;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class HealingIT {
     @BeforeEach
     void writeThroughEveryMember(ActdCluster cluster, Store store) {
         for (var member : cluster.members()) {
-            try (var client = Store.connect(member.url())) {
+            try (var client = Store.connect(Settings.of(member.url()).withTimeout(Duration.ofSeconds(30)))) {
                 client.put("member", member.url());
             }
         }

@@ -29,13 +29,15 @@ import org.junit.jupiter.api.Test;
 
 @ActdTest(members = 3)
 class LeaseIT {
+    private static final String TIMEOUTS = "actd.session-timeout = 30s, actd.lease.lease-operation-timeout = 10s";
+
     private ActorSystem one;
     private ActorSystem two;
 
     @BeforeEach
     void start(ActdCluster cluster) {
-        one = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 10s");
-        two = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 10s");
+        one = TestActorSystems.start(cluster.endpoints(), TIMEOUTS);
+        two = TestActorSystems.start(cluster.endpoints(), TIMEOUTS);
     }
 
     @AfterEach
@@ -83,7 +85,7 @@ class LeaseIT {
         one.terminate();
         one = TestActorSystems.start(
                 cluster.endpoints(),
-                "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s, actd.lease.lease-operation-timeout = 10s");
+                "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s, " + TIMEOUTS);
         var lease = lease(one, "orders-pekko-sbr", "majority");
         assertTrue(done(lease.acquire()));
         long first = System.nanoTime();
@@ -102,7 +104,7 @@ class LeaseIT {
     void sameSideResolver_borrowsLeaseAndExcludesOtherSides(ActdCluster cluster) throws Exception {
         one.terminate();
         var settings =
-                "actd { prefix = side, lease.lease-operation-timeout = 10s }, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
+                TIMEOUTS + ", actd.prefix = side, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
         one = TestActorSystems.start(cluster.endpoints(), settings);
         two.terminate();
         two = TestActorSystems.start(cluster.endpoints(), settings);

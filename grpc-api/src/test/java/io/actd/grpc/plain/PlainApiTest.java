@@ -279,7 +279,7 @@ class PlainApiTest {
     void watch_resumesAfterTheLastCompleteRevision() throws Exception {
         long start = revision(client.put("w/a", ""));
         try (var events = client.watch("w/?watch&recurse")) {
-            assertEquals("id: " + start, events.next());
+            assertEquals("id: " + start, next(events));
             assertEquals(KEEP_ALIVE, events.next());
             client.put("w/b", "one\n\nid: 7\r\n");
             var lines = next(events).lines().toList();

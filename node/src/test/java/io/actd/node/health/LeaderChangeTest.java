@@ -32,6 +32,7 @@ class LeaderChangeTest {
         var starts = new ArrayList<Callable<CheckedMember>>();
         for (int i = 0; i < 3; i++) {
             var flags = MemberFlags.of("m" + i, dir.resolve("m" + i), "http://127.0.0.1:0", peers.get(i), cluster);
+            flags.put("election-timeout", "4000"); // a leadership transfer must finish within it
             if (i < 2) flags.put("health-check-networks", "127.0.0.0/8");
             starts.add(() -> new CheckedMember(flags, new Failpoints()));
         }

@@ -76,6 +76,7 @@ class GracefulStopTest {
                         "http://127.0.0.1:0",
                         peers.get(i),
                         "m0=" + peers.get(0) + ",m1=" + peers.get(1));
+                flags.put("election-timeout", "3000"); // the transfer must finish within it
                 flags.put("listen-metrics-urls", "http://127.0.0.1:" + metricsPorts.get(i));
                 starts.add(threads.submit(
                         () -> Node.start(NodeConfig.parse(flags), new Failpoints(), (exit, reason) -> {})));

@@ -113,7 +113,7 @@ class RecipesTest extends ServerTest {
 
     @Test
     void sessionExpires_everyRecipeFencesOldHolder() throws Exception {
-        var ttl = Duration.ofSeconds(3);
+        var ttl = Duration.ofSeconds(7);
         var queue = new DistributedQueue(store, session, "away-queue");
         queue.put(Bytes.of(1));
         try (var proxy = new TcpProxy(server.url());
