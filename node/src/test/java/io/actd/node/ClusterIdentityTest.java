@@ -123,7 +123,10 @@ class ClusterIdentityTest {
     @Tag("soak")
     @Test
     void closedWhileItWaitsToRejoin_stops() throws Exception {
-        var first = wipeAndStart(grow(2).getFirst()); // the other member has no quorum to replace it
+        var members = grow(2);
+        members.getLast().close(); // if it reported the old cluster during the next start, that start would block
+        var first = wipeAndStart(members.getFirst());
+        startLater(1); // it has no quorum to replace the first member
         await(() -> !first.isLeader());
         first.close();
         assertEquals(
