@@ -69,6 +69,16 @@ public final class BootstrapProtocol {
         if (!proposal.isEmpty() && proposal.equals(initialMembers)) confirmedBy.addAll(members);
     }
 
+    /**
+     * Returns whether a running cluster, in which this disk is registered for {@code memberId}, was bootstrapped with it. The
+     * member has then crashed before it created its WAL. It must still write the initial entries: with an empty log it could not
+     * become a candidate, and it may be the only one left that could.
+     */
+    public boolean wasBootstrappedWith(long memberId, Incarnation running) {
+        var initialDisks = running.initialDisks();
+        return memberId == self && initialDisks.keySet().equals(members) && initialDisks.getOrDefault(self, 0L) == disk;
+    }
+
     private void propose() {
         if (!disks.keySet().equals(members)) return;
         proposal = Map.copyOf(disks);

@@ -215,7 +215,12 @@ final class BootstrapOrJoin {
             return null;
         }
         return switch (running.diskStatus(own, disk)) {
-            case REGISTERED -> joinResult(cluster.joinIdentity(running, own), running);
+            case REGISTERED ->
+                joinResult(
+                        protocol.wasBootstrappedWith(own.getID(), running.incarnation())
+                                ? bootstrapIdentity
+                                : cluster.joinIdentity(running, own),
+                        running);
             // A second restore of the same backup has the same incarnation ID, but no record that this member ran.
             case FIRST ->
                 ranBefore.contains(new MemberKey(running.incarnationId(), own.getID())) ? null : joinAsAdded(running);

@@ -14,6 +14,7 @@ import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
+import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMetrics;
 import io.actd.actors.peer.TcpNetwork;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how a member without a WAL decides whether to join the cluster that its peers describe. */
 class BootstrapOrJoinTest {
     private static final String OWN = "http://127.0.0.1:1";
+    private static final long DISK = 5;
 
     private final ActorTestKit kit =
             ActorTestKit.create(PeerConfig.withoutCluster().withFallback(ConfigFactory.load()));
@@ -89,13 +91,16 @@ class BootstrapOrJoinTest {
     }
 
     private BootstrapOrJoin joiner(String others, String state) throws Exception {
+        return new BootstrapOrJoin(initialCluster(others, state), new ClusterInfoClient(network()), DISK, true);
+    }
+
+    private static InitialCluster initialCluster(String others, String state) throws Exception {
         var flags = List.of(
                 "--name=b",
                 "--initial-cluster=" + others + ",b=" + OWN,
                 "--initial-advertise-peer-urls=" + OWN,
                 "--initial-cluster-state=" + state);
-        var initial = InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), flags)));
-        return new BootstrapOrJoin(initial, new ClusterInfoClient(network()), 5, true);
+        return InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), flags)));
     }
 
     /** A peer that accepts connections, and responds once it has been given a response. */
@@ -146,6 +151,32 @@ class BootstrapOrJoinTest {
         var result = new FutureTask<>(joiner::resolve);
         Thread.startVirtualThread(result);
         return result;
+    }
+
+    @Test
+    void initialMemberCrashedBeforeItsWal_writesInitialEntriesUnlessAddedAgain() throws Exception {
+        var initial = initialCluster("a=" + running, "new").bootstrapIdentity();
+        long self = initial.self().getID();
+        var other = initial.members().stream()
+                .filter(member -> member.getID() != self)
+                .findAny()
+                .orElseThrow();
+        var incarnation = Incarnation.bootstrapped(Map.of(self, DISK, other.getID(), 6L), 1);
+        var peer = new Peer(running);
+
+        var bootstrapped = new ClusterDescription(
+                initial.clusterId(), "", initial.members(), incarnation, incarnation.initialDisks());
+        peer.respond(new Described(bootstrapped, false, false, false, 0));
+        assertEquals(
+                new BootstrapOrJoin.Result(initial, incarnation),
+                joiner("a=" + running, "new").resolve());
+
+        var addedAgain = new ClusterDescription(
+                initial.clusterId(), "", List.of(other, member(2, OWN)), incarnation, Map.of(2L, DISK));
+        peer.respond(new Described(addedAgain, true, false, true, 0));
+        assertEquals(
+                MemberConfig.Start.JOIN,
+                joiner("a=" + running, "new").resolve().identity().start());
     }
 
     @Test

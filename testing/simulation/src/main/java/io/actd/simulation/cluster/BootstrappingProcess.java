@@ -111,7 +111,10 @@ final class BootstrappingProcess {
         switch (self.ignoresDiskIdentity() && status == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : status) {
             case REGISTERED, FIRST -> {
                 done = true;
-                var config = flags.rejoinAs(registered.get().getID(), running.members());
+                long id = registered.get().getID();
+                var config = protocol.wasBootstrappedWith(id, running.incarnation())
+                        ? flags
+                        : flags.rejoinAs(id, running.members());
                 onBootstrapped.accept(config, running.incarnation());
             }
             case AWAITING_REGISTRATION, MISMATCH -> {
