@@ -87,6 +87,8 @@
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${dist}/native</outputDirectory>
+              <!-- A marker makes Maven skip the unpacking, so a rebuild must delete it together with the files. -->
+              <markersDirectory>${dist}/markers</markersDirectory>
               <includeArtifactIds>leveldbjni-linux64,rocksdbjni</includeArtifactIds>
               <includes>**/libleveldbjni.so,librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
               <fileMappers>
