@@ -72,7 +72,7 @@ final class RealProcesses {
             return false;
         }
         var packaging = List.of(
-                "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,multi-jvm-tests -am package".split(" "));
+                "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package".split(" "));
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
         if (!succeeds(packaging, log)) {
             System.out.println("multi-JVM tests: packaging failed, see " + log);
