@@ -268,7 +268,7 @@ final class MemberFacade implements MemberApi {
 
     /** A read that counts against the bound until it may run. */
     private final class AdmittedRead implements ReadTask {
-        private final ReadTask task;
+        private @Nullable ReadTask task;
 
         private AdmittedRead(ReadTask task) {
             this.task = task;
@@ -276,19 +276,25 @@ final class MemberFacade implements MemberApi {
 
         @Override
         public void run() {
-            waitingReads.decrementAndGet();
-            task.run();
+            take().run();
         }
 
         @Override
         public void reject(EtcdError error) {
+            take().reject(error);
+        }
+
+        /** The batch refers to this object until its last read has run, and must not keep the responses in memory. */
+        private ReadTask take() {
+            var taken = Objects.requireNonNull(task);
+            task = null;
             waitingReads.decrementAndGet();
-            task.reject(error);
+            return taken;
         }
 
         @Override
         public @Nullable List<Long> leaseIds() {
-            return task.leaseIds();
+            return Objects.requireNonNull(task).leaseIds();
         }
     }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -14,6 +16,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.PutResponse;
 import io.actd.raft.Message;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +47,41 @@ class ClusterTest {
             var peers = cluster.without(leader).stream().map(m -> m.id).collect(Collectors.toSet());
             TestCluster.await("both timed", () -> leader.metrics.timedPeers.equals(peers));
         }
+    }
+
+    /** A completed read refers to its response, which no memory budget counts any longer. */
+    @Test
+    void readOfBatchHasRun_isCollectedWhileTheOthersRun() {
+        record Read(Runnable body) implements ReadTask {
+            @Override
+            public void run() {
+                body.run();
+            }
+
+            @Override
+            public void reject(EtcdError error) {}
+        }
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
+            var api = cluster.leader().api();
+            var mayFinish = new CompletableFuture<Void>();
+            var last = new Read(mayFinish::join); // created first, so that no delay separates it from the batch
+            var earlier = new ArrayList<WeakReference<Read>>();
+            for (int i = 0; i < 100; i++) earlier.add(submit(api, new Read(() -> {})));
+            api.linearizableRead(last);
+            try {
+                TestCluster.await("the earlier reads are collected", () -> {
+                    System.gc();
+                    return earlier.stream().allMatch(read -> read.refersTo(null));
+                });
+            } finally {
+                mayFinish.complete(null);
+            }
+        }
+    }
+
+    private static <T extends ReadTask> WeakReference<T> submit(MemberApi api, T read) {
+        api.linearizableRead(read);
+        return new WeakReference<>(read);
     }
 
     @Test
