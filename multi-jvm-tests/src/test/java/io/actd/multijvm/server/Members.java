@@ -158,7 +158,7 @@ public final class Members {
                 return members.stream()
                                 .map(member -> {
                                     try (EtcdClient client =
-                                            EtcdClient.connect(member.config().clientUrl())) {
+                                            EtcdClient.connect(member.config().clientUrl(), TIMEOUT)) {
                                         var hash = client.hashKv(0);
                                         return hash.getHeader().getRevision() + " " + hash.getHash();
                                     }
