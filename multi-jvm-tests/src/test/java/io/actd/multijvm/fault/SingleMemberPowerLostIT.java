@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -50,7 +51,7 @@ class SingleMemberPowerLostIT {
                     ExecutorService writers = Executors.newCachedThreadPool()) {
                 for (int writer = 0; writer < 100; writer++) {
                     String prefix = round + "/" + writer + "/";
-                    writers.execute(() -> putUntilItFails(client, prefix, acknowledged));
+                    writers.execute(() -> putUntil(writers::isShutdown, client, prefix, acknowledged));
                 }
                 Await.until(wanted + " puts", Duration.ofMinutes(2), () -> acknowledged.size() >= wanted);
                 member.losePower();
@@ -66,14 +67,14 @@ class SingleMemberPowerLostIT {
         }
     }
 
-    private static void putUntilItFails(EtcdClient client, String prefix, Queue<String> acknowledged) {
-        try {
-            for (int n = 0; ; n++) {
+    private static void putUntil(BooleanSupplier done, EtcdClient client, String prefix, Queue<String> acknowledged) {
+        for (int n = 0; !done.getAsBoolean(); n++) {
+            try {
                 client.put(prefix + n, prefix + n + FILLING);
                 acknowledged.add(prefix + n);
+            } catch (StatusRuntimeException timeoutOrPowerLoss) {
+                // this put may be lost
             }
-        } catch (StatusRuntimeException powerLost) {
-            // this put may be lost
         }
     }
 }
