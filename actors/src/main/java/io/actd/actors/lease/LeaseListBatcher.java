@@ -3,6 +3,7 @@ package io.actd.actors.lease;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -42,13 +43,14 @@ final class LeaseListBatcher {
     }
 
     private void build() {
-        var batch = List.copyOf(waiting);
+        var batch = new ArrayDeque<>(waiting);
         waiting.clear();
         building = true;
         var leases = leadership.leases();
         listings.listLeases(leases == null ? null : leases.all(), outcome -> {
             try {
-                batch.forEach(callback -> callback.complete(outcome));
+                // A completed call refers to its encoded response, which no memory budget counts once it is sent.
+                while (!batch.isEmpty()) batch.remove().complete(outcome);
             } finally {
                 lessor.tell(Lessor.Listed.INSTANCE);
             }

@@ -64,11 +64,17 @@ class ClusterTest {
         try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
             var api = cluster.leader().api();
             var mayFinish = new CompletableFuture<Void>();
-            var last = new Read(mayFinish::join); // created first, so that no delay separates it from the batch
+            var started = new CompletableFuture<Void>();
+            // Created first, so that no delay separates it from the batch of the others.
+            var last = new Read(() -> {
+                started.complete(null);
+                mayFinish.join();
+            });
             var earlier = new ArrayList<WeakReference<Read>>();
             for (int i = 0; i < 100; i++) earlier.add(submit(api, new Read(() -> {})));
             api.linearizableRead(last);
             try {
+                awaitResult(started);
                 TestCluster.await("the earlier reads are collected", () -> {
                     System.gc();
                     return earlier.stream().allMatch(read -> read.refersTo(null));

@@ -2,6 +2,7 @@ package io.actd.actors.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.EtcdError;
@@ -9,6 +10,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -243,5 +245,25 @@ class LessorResponsesTest {
             tasks.poll(10, TimeUnit.SECONDS).run();
         for (var call : calls)
             assertEquals(1, LessorFixture.ok(LeaseLeasesResponse.class, call).getLeasesCount());
+    }
+
+    @Test
+    void listSentToOneCallerOfBatch_callerIsCollectedWhileTheOthersAreServed() throws Exception {
+        var collected = new CompletableFuture<Boolean>();
+        // Requests that arrive while one list is being sent form the next batch.
+        fixture.lessor.tell(new Lessor.ListLeases(first -> {
+            var earlier = listLater();
+            fixture.lessor.tell(new Lessor.ListLeases(last -> {
+                System.gc();
+                collected.complete(earlier.refersTo(null));
+            }));
+        }));
+        assertTrue(collected.get(1, TimeUnit.MINUTES));
+    }
+
+    private WeakReference<?> listLater() {
+        var response = new CompletableFuture<Outcome>();
+        fixture.lessor.tell(new Lessor.ListLeases(response::complete));
+        return new WeakReference<>(response);
     }
 }
