@@ -2,6 +2,7 @@ package io.actd.actors.bootstrap;
 
 import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.protocol.api.Member;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -70,13 +71,17 @@ public final class BootstrapProtocol {
     }
 
     /**
-     * Returns whether a running cluster, in which this disk is registered for {@code memberId}, was bootstrapped with it. The
-     * member has then crashed before it created its WAL. It must still write the initial entries: with an empty log it could not
-     * become a candidate, and it may be the only one left that could.
+     * Returns whether {@code registered}, the member of a running cluster for which this disk is registered, is an initial
+     * member that crashed before it created its WAL. It must still write the initial entries: with an empty log it could not
+     * become a candidate, and it may be the only one left that could. A member that has published its client URLs has had a
+     * WAL, so its disk was rolled back.
      */
-    public boolean wasBootstrappedWith(long memberId, Incarnation running) {
+    public boolean isUnfinishedBootstrap(Member registered, Incarnation running) {
         var initialDisks = running.initialDisks();
-        return memberId == self && initialDisks.keySet().equals(members) && initialDisks.getOrDefault(self, 0L) == disk;
+        return registered.getID() == self
+                && registered.getClientURLsCount() == 0
+                && initialDisks.keySet().equals(members)
+                && initialDisks.getOrDefault(self, 0L) == disk;
     }
 
     private void propose() {

@@ -217,7 +217,7 @@ final class BootstrapOrJoin {
         return switch (running.diskStatus(own, disk)) {
             case REGISTERED ->
                 joinResult(
-                        protocol.wasBootstrappedWith(own.getID(), running.incarnation())
+                        protocol.isUnfinishedBootstrap(own, running.incarnation())
                                 ? bootstrapIdentity
                                 : cluster.joinIdentity(running, own),
                         running);

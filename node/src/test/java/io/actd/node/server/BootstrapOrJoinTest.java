@@ -154,7 +154,7 @@ class BootstrapOrJoinTest {
     }
 
     @Test
-    void initialMemberCrashedBeforeItsWal_writesInitialEntriesUnlessAddedAgain() throws Exception {
+    void initialDiskWithoutWal_writesInitialEntriesUnlessAddedAgainOrRolledBack() throws Exception {
         var initial = initialCluster("a=" + running, "new").bootstrapIdentity();
         long self = initial.self().getID();
         var other = initial.members().stream()
@@ -171,12 +171,16 @@ class BootstrapOrJoinTest {
                 new BootstrapOrJoin.Result(initial, incarnation),
                 joiner("a=" + running, "new").resolve());
 
-        var addedAgain = new ClusterDescription(
-                initial.clusterId(), "", List.of(other, member(2, OWN)), incarnation, Map.of(2L, DISK));
-        peer.respond(new Described(addedAgain, true, false, true, 0));
-        assertEquals(
-                MemberConfig.Start.JOIN,
-                joiner("a=" + running, "new").resolve().identity().start());
+        var addedAgain = member(2, OWN);
+        var rolledBack = initial.self(); // has client URLs
+        for (var own : List.of(addedAgain, rolledBack)) {
+            var later = new ClusterDescription(
+                    initial.clusterId(), "", List.of(other, own), incarnation, Map.of(own.getID(), DISK));
+            peer.respond(new Described(later, false, false, true, 0));
+            assertEquals(
+                    MemberConfig.Start.JOIN,
+                    joiner("a=" + running, "new").resolve().identity().start());
+        }
     }
 
     @Test

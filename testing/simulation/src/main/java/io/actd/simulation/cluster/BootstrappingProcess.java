@@ -111,10 +111,9 @@ final class BootstrappingProcess {
         switch (self.ignoresDiskIdentity() && status == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : status) {
             case REGISTERED, FIRST -> {
                 done = true;
-                long id = registered.get().getID();
-                var config = protocol.wasBootstrappedWith(id, running.incarnation())
+                var config = protocol.isUnfinishedBootstrap(registered.get(), running.incarnation())
                         ? flags
-                        : flags.rejoinAs(id, running.members());
+                        : flags.rejoinAs(registered.get().getID(), running.members());
                 onBootstrapped.accept(config, running.incarnation());
             }
             case AWAITING_REGISTRATION, MISMATCH -> {
