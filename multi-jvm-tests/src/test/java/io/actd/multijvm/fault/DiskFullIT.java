@@ -29,6 +29,7 @@ class DiskFullIT {
         cluster.fillDisk(full, SOON_FULL);
         load.sendBurst(8, 400, 128 << 10); // few at a time, so that none times out with TLS
         full.awaitExitOnFullDisk();
+        cluster.fillDisk(full, 1); // RocksDB frees enough space for a start when it reopens the store
         full.assertStartFailsOnFullDisk();
         load.awaitWrites(300);
         cluster.freeDisk(full);
