@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.member.Member;
+import io.actd.actors.guardian.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;

@@ -1,4 +1,4 @@
-/** One member: its guardian, its housekeeping actors, and the facade that the API layer calls. */
+/** A member as its process and its actors see it: its configuration, its API, and why it exits. */
 @NullMarked
 package io.actd.actors.member;
 

@@ -3,7 +3,7 @@ package io.actd.grpc.service;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.member.NoSpaceAlarm;
+import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.RpcException;

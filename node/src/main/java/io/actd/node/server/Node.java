@@ -2,8 +2,8 @@ package io.actd.node.server;
 
 import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.ClusterInfoService;
+import io.actd.actors.guardian.Member;
 import io.actd.actors.member.ExitReason;
-import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;

@@ -1,7 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.member.MissingVoters;
+import io.actd.actors.membership.MissingVoters;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -4,7 +4,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.JoinMessage;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
-import io.actd.actors.member.Member;
+import io.actd.actors.guardian.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;

@@ -1,0 +1,369 @@
+package io.actd.actors.forwarding;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.lease.LeaseListings;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.peer.PeerMessage.LeaderRequest;
+import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
+import io.actd.actors.peer.PeerMessage.LeaderResponse;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.environment.Clock;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.MemberListResponse;
+import io.actd.protocol.api.MemberPromoteRequest;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Forwards the requests that only the leader can serve and that bypass the log: keep-alives, TTL queries and learner
+ * promotions (spec L-13, L-16, M-10). On the leader it serves them locally, including those of peers. Callers need not
+ * know the leader: a member that is not the leader rejects the request, which is then sent to the next leader.
+ *
+ * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link PeerRequest} and
+ * {@link PeerResponse}, and the guardian sends {@link LeaderChanged}.
+ *
+ * <p>Limits: {@link #MAX_PENDING} requests, beyond which they fail with {@link EtcdError#TOO_MANY_REQUESTS}. Each waits
+ * for at most the request timeout.
+ *
+ * <p>On failure: restarted; pending requests fail.
+ */
+public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Command> {
+    /** Messages to this actor. */
+    public sealed interface Command {}
+
+    /**
+     * A local client's request. The response carries this member's header.
+     *
+     * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest or MemberPromoteRequest
+     */
+    public record Forward(Message request, ResponseCallback reply) implements Command {
+        /** Omits the request for a lease's keys, which may be many: this member lists them itself. */
+        private Message forwarded() {
+            return request instanceof LeaseTimeToLiveRequest message
+                    ? message.toBuilder().clearKeys().build()
+                    : request;
+        }
+
+        private boolean wantsKeys() {
+            return request instanceof LeaseTimeToLiveRequest message && message.getKeys();
+        }
+
+        private LeaderRequestKind kind() {
+            return switch (request) {
+                case LeaseKeepAliveRequest keepAlive -> LeaderRequestKind.KEEP_ALIVE;
+                case LeaseTimeToLiveRequest timeToLive -> LeaderRequestKind.TIME_TO_LIVE;
+                case MemberPromoteRequest promote -> LeaderRequestKind.PROMOTE;
+                default -> throw new IllegalArgumentException(request.toString());
+            };
+        }
+    }
+
+    /** A request from a peer that believes this member is the leader. */
+    public record PeerRequest(LeaderRequest request) implements Command {}
+
+    /** A peer's response to a forwarded request. */
+    public record PeerResponse(LeaderResponse response) implements Command {}
+
+    /** The leader has changed, or there is none. */
+    public enum LeaderChanged implements Command {
+        INSTANCE
+    }
+
+    /** This member tried to serve the request locally, but was no longer the leader. */
+    private record Retry(PendingRequest request) implements Command {}
+
+    private enum Tick implements Command {
+        INSTANCE
+    }
+
+    private static final int MAX_PENDING = 10_000;
+
+    /** A request that awaits its response. */
+    private static final class PendingRequest {
+        final Forward forward;
+        final long receivedNanos;
+        /** Store revision before the first attempt (spec H-2). */
+        final long headerRevision;
+
+        long sentTo;
+        long sentNanos;
+
+        PendingRequest(Forward forward, long receivedNanos, long headerRevision) {
+            this.forward = forward;
+            this.receivedNanos = receivedNanos;
+            this.headerRevision = headerRevision;
+        }
+    }
+
+    private final ActorRef<Command> self;
+    private final MemberApi member;
+    private final BiConsumer<Long, ResponseCallback> promoter;
+    private final ActorRef<Lessor.Command> lessor;
+    private final LeaseListings listings;
+    private final PeerTransport peers;
+    private final Clock clock;
+    private final long resendNanos;
+    private final long requestTimeoutNanos;
+    private final Map<Long, PendingRequest> pending = new HashMap<>();
+    private long lastRequestId;
+
+    private LeaderForwarder(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            MemberApi member,
+            BiConsumer<Long, ResponseCallback> promoter,
+            ActorRef<Lessor.Command> lessor,
+            PeerTransport peers,
+            MemberConfig config,
+            Clock clock) {
+        super(context);
+        this.self = context.getSelf();
+        this.member = member;
+        this.promoter = promoter;
+        this.lessor = lessor;
+        this.listings = new LeaseListings(member);
+        this.peers = peers;
+        this.clock = clock;
+        this.resendNanos = config.electionTimeout().toNanos();
+        this.requestTimeoutNanos = config.requestTimeout().toNanos();
+        // Starts from a fresh ID, so that a late response to the previous process matches no request.
+        this.lastRequestId = member.nextRequestId();
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, tick(config));
+    }
+
+    /** Creates the behavior. On the leader, it calls {@code promoter} with the ID of a learner to promote. */
+    public static Behavior<Command> create(
+            MemberApi member,
+            BiConsumer<Long, ResponseCallback> promoter,
+            ActorRef<Lessor.Command> lessor,
+            PeerTransport peers,
+            MemberConfig config,
+            Clock clock) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new LeaderForwarder(context, timers, member, promoter, lessor, peers, config, clock)));
+    }
+
+    private static Duration tick(MemberConfig config) {
+        return config.electionTimeout().dividedBy(2);
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        try {
+            switch (command) {
+                case Forward forward -> onForward(forward);
+                case PeerRequest message -> onPeerRequest(message.request());
+                case PeerResponse result -> onPeerResponse(result.response());
+                case Retry retry -> register(retry.request());
+                case LeaderChanged changed -> onLeaderChanged();
+                case Tick tick -> onTick();
+            }
+        } catch (RuntimeException e) {
+            if (command instanceof Forward forward) forward.reply().complete(Outcome.failure(EtcdError.STOPPED));
+            throw e;
+        }
+        return this;
+    }
+
+    @Override
+    public Behavior<Command> onSignal(Signal signal) {
+        if (signal instanceof PreRestart || signal instanceof PostStop) {
+            for (var call : pending.values()) call.forward.reply().complete(Outcome.failure(EtcdError.STOPPED));
+            pending.clear();
+            return this;
+        }
+        return Behaviors.unhandled();
+    }
+
+    // ---- local requests
+
+    private void onForward(Forward forward) {
+        if (pending.size() >= MAX_PENDING) {
+            forward.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+            return;
+        }
+        var call = new PendingRequest(
+                forward, clock.nanoTime(), member.state().store().revision());
+        send(register(call), call);
+    }
+
+    /** Tracks a request until it gets a response or times out; returns its new ID. */
+    private long register(PendingRequest call) {
+        call.sentTo = 0;
+        pending.put(++lastRequestId, call);
+        return lastRequestId;
+    }
+
+    private void send(long id, PendingRequest call) {
+        long leader = member.status().leader();
+        if (leader == 0) return;
+        if (leader == member.memberId()) {
+            pending.remove(id);
+            serveLocally(call.forward.request(), outcome -> onLocalOutcome(call, outcome));
+            return;
+        }
+        call.sentTo = leader;
+        call.sentNanos = clock.nanoTime();
+        var request = call.forward.forwarded().toByteString();
+        peers.send(new LeaderRequest(member.memberId(), leader, id, call.forward.kind(), request));
+    }
+
+    /** Called on any thread. */
+    private void onLocalOutcome(PendingRequest call, Outcome outcome) {
+        var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
+        if (error != null && leadershipMoved(error) && call.forward.kind() != LeaderRequestKind.PROMOTE)
+            self.tell(new Retry(call));
+        else call.forward.reply().complete(error == EtcdError.TIMEOUT ? timeoutError() : outcome);
+    }
+
+    private Outcome timeoutError() {
+        return Outcome.failure(member.status().hasLeader() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
+    }
+
+    private void onLeaderChanged() {
+        long leader = member.status().leader();
+        for (long id : List.copyOf(pending.keySet())) {
+            var call = pending.get(id);
+            if (call != null && call.sentTo != leader && maySend(call)) send(id, call);
+        }
+    }
+
+    /** False for a promotion that was already sent: it may have succeeded, and a second one would be rejected. */
+    private static boolean maySend(PendingRequest call) {
+        return call.sentTo == 0 || call.forward.kind() != LeaderRequestKind.PROMOTE;
+    }
+
+    private void onPeerResponse(LeaderResponse leaderResponse) {
+        var call = pending.get(leaderResponse.requestId());
+        if (call == null) return; // already completed or timed out
+        if (leaderResponse.error() == null) {
+            pending.remove(leaderResponse.requestId());
+            var response = decodeResponse(call, leaderResponse.response());
+            if (call.forward.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
+                listings.addCommittedKeys(lease, call.forward.reply());
+            else call.forward.reply().complete(Outcome.success(response));
+        } else if (leadershipMoved(leaderResponse.error())) {
+            if (leaderResponse.from() != call.sentTo)
+                return; // stale: the request has since been sent to another leader
+            call.sentTo = 0; // resent at the next tick, or once another leader is known
+        } else {
+            pending.remove(leaderResponse.requestId());
+            call.forward.reply().complete(Outcome.failure(leaderResponse.error()));
+        }
+    }
+
+    private static boolean leadershipMoved(EtcdError error) {
+        return switch (error) {
+            case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;
+            default -> false;
+        };
+    }
+
+    private void onTick() {
+        long now = clock.nanoTime();
+        for (long id : List.copyOf(pending.keySet())) {
+            var call = pending.get(id);
+            if (call == null) continue;
+            if (now - call.receivedNanos > requestTimeoutNanos) {
+                pending.remove(id);
+                call.forward.reply().complete(timeoutError());
+            } else if (call.sentTo == 0 || (now - call.sentNanos >= resendNanos && maySend(call))) {
+                send(id, call);
+            }
+        }
+    }
+
+    /** Decodes the leader's response and replaces its header with this member's (spec H-1). */
+    private Message decodeResponse(PendingRequest call, ByteString encoded) {
+        try {
+            return switch (call.forward.kind()) {
+                case KEEP_ALIVE ->
+                    LeaseKeepAliveResponse.parseFrom(encoded).toBuilder()
+                            .setHeader(member.header(call.headerRevision))
+                            .build();
+                case TIME_TO_LIVE ->
+                    LeaseTimeToLiveResponse.parseFrom(encoded).toBuilder()
+                            .setHeader(member.header(member.state().store().revision()))
+                            .build();
+                case PROMOTE ->
+                    MemberListResponse.parseFrom(encoded).toBuilder()
+                            .setHeader(member.header(0))
+                            .build();
+            };
+        } catch (InvalidProtocolBufferException e) {
+            throw malformed(call.forward.kind(), e);
+        }
+    }
+
+    // ---- requests from peers
+
+    private void onPeerRequest(LeaderRequest call) {
+        if (!member.status().isLeader()) {
+            respond(call, Outcome.failure(EtcdError.NOT_LEADER));
+            return;
+        }
+        serveLocally(decodeRequest(call), outcome -> respond(call, outcome));
+    }
+
+    private static Message decodeRequest(LeaderRequest call) {
+        try {
+            return switch (call.kind()) {
+                case KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(call.request());
+                case TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(call.request());
+                case PROMOTE -> MemberPromoteRequest.parseFrom(call.request());
+            };
+        } catch (InvalidProtocolBufferException e) {
+            throw malformed(call.kind(), e);
+        }
+    }
+
+    private void respond(LeaderRequest call, Outcome outcome) {
+        peers.send(
+                switch (outcome) {
+                    case Outcome.Success ok -> respond(call, ok.response().toByteString());
+                    case Outcome.Failure failure ->
+                        new LeaderResponse(
+                                member.memberId(), call.from(), call.requestId(), ByteString.EMPTY, failure.error());
+                });
+    }
+
+    private LeaderResponse respond(LeaderRequest call, ByteString response) {
+        return new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, null);
+    }
+
+    private void serveLocally(Message request, ResponseCallback callback) {
+        switch (request) {
+            case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
+            case LeaseTimeToLiveRequest message ->
+                lessor.tell(new Lessor.TimeToLive(message.getID(), message.getKeys(), callback));
+            case MemberPromoteRequest promote -> promoter.accept(promote.getID(), callback);
+            default -> throw new IllegalArgumentException(request.toString());
+        }
+    }
+
+    private static IllegalStateException malformed(LeaderRequestKind kind, InvalidProtocolBufferException e) {
+        return new IllegalStateException("malformed forwarded message of kind " + kind, e);
+    }
+}

@@ -1,0 +1,265 @@
+package io.actd.actors.guardian;
+
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.applier.ApplierDependencies;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.applier.ReadExecutor;
+import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.lease.LessorSettings;
+import io.actd.actors.maintenance.AutoCompactor;
+import io.actd.actors.maintenance.SpaceMonitor;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.membership.AttributePublisher;
+import io.actd.actors.membership.PeerListUpdater;
+import io.actd.actors.membership.PeerVersions;
+import io.actd.actors.membership.StatusExchange;
+import io.actd.actors.peer.PeerIdentity;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.recovery.MemberFiles;
+import io.actd.actors.role.RaftNode;
+import io.actd.actors.role.RaftNodeDependencies;
+import io.actd.actors.role.RaftNodeSettings;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.actors.snapshot.SnapshotSettings;
+import io.actd.actors.snapshot.SnapshotSource;
+import io.actd.actors.supervision.Supervision;
+import io.actd.actors.wal.WalReader;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchSettings;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.RaftConfig;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Spawns and wires the actors of one member, as children of the guardian.
+ *
+ * <p>The member cannot run without any of them, so the guardian watches them all. Actors that can rebuild their state
+ * from the applied state are restarted after an exception. A broken invariant or any other {@link Error} stops them
+ * too.
+ */
+final class MemberActors {
+    private static final SnapshotSettings SNAPSHOTS = SnapshotSettings.DEFAULTS;
+
+    /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. */
+    private static final int MAX_LAGGING_PEERS = 4;
+
+    /** Notifies the guardian of changes. Called on any thread; must not block. */
+    interface Listener {
+        void onStatus(RaftStatus status);
+
+        /** This member has published its name and client URLs to the cluster. */
+        void onPublished();
+
+        /** This member has applied its own removal. */
+        void onRemoved();
+    }
+
+    private final ActorContext<?> context;
+    private final MemberConfig config;
+    private final MemberDependencies dependencies;
+    private final MemberFiles files;
+    private final MemberFacade facade;
+    private final PendingResponses pending;
+    private final PeerIdentity identity;
+    private final PeerTransport peers;
+    private final PeerListUpdater peerList;
+    private final ActorRef<WatchHub.Command> watchHub;
+    private final ActorRef<LeaderForwarder.Command> forwarder;
+    private final ActorRef<Lessor.Command> lessor;
+    private final ActorRef<StoreFlusher.Command> flusher;
+    private final ActorRef<SnapshotReceiver.Command> receiver;
+    private final ActorRef<WalReader.Read> walReader;
+    private final ActorRef<AttributePublisher.Command> publisher;
+    private final ActorRef<CorruptionChecker.Command> corruptionChecker;
+
+    /** Starts all actors; afterwards the facade is usable. */
+    MemberActors(
+            ActorContext<?> context,
+            MemberConfig config,
+            MemberDependencies dependencies,
+            MemberFiles files,
+            MemberFacade facade,
+            PendingResponses pending,
+            Listener listener) {
+        this.context = context;
+        this.config = config;
+        this.dependencies = dependencies;
+        this.files = files;
+        this.facade = facade;
+        this.pending = pending;
+        this.identity =
+                new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
+        var environment = dependencies.environment();
+        var metrics = dependencies.metrics();
+        var versions = new PeerVersions();
+        var routes = new PeerMessageRouter(facade.connections(), versions);
+        this.peers = dependencies.network().open(context, identity, routes);
+        this.peerList =
+                new PeerListUpdater(config, files.state().members(), peers, facade.connections(), listener::onRemoved);
+        this.watchHub = spawnRestarting(WatchHub.create(facade, watchSettings(), metrics), "watch-hub");
+        this.lessor = spawnRestarting(
+                Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");
+        this.forwarder = spawnRestarting(
+                LeaderForwarder.create(facade, facade::promote, lessor, peers, config, environment.clock()),
+                "forwarder");
+        spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
+        this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
+        this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
+        this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", WalReader.dispatcher());
+        var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies(listener)), "raft-node", Props.empty());
+        var statuses = new StatusExchange(facade, peers, context.getSystem());
+        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses));
+        this.corruptionChecker = context.spawn(
+                Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
+                "corruption-checker",
+                CorruptionChecker.dispatcher());
+        routes.attach(new PeerMessageRouter.ActorRefs(
+                raftNode, forwarder, receiver, corruptionChecker, statuses, peerList::introduce));
+        var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk());
+        context.spawn(
+                Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
+                "space-monitor",
+                StoreFlusher.dispatcher());
+        this.publisher = spawnRestarting(
+                AttributePublisher.create(facade, versions, config, listener::onPublished), "publisher");
+        for (var child : context.getChildren()) context.watch(child); // the network's actors, too
+    }
+
+    private WatchSettings watchSettings() {
+        return WatchSettings.of(
+                config.watchProgressInterval(),
+                config.maxRequestBytes(),
+                dependencies.environment().memory());
+    }
+
+    private LessorSettings lessorSettings() {
+        return LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
+    }
+
+    private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
+        return context.spawn(
+                Supervision.restartOnFailure(
+                        behavior, dependencies.environment().failpoints()),
+                name);
+    }
+
+    private <T> ActorRef<T> spawnCritical(Behavior<T> behavior, String name, Props props) {
+        return context.spawn(
+                Supervision.stopOnFailure(behavior, dependencies.environment().failpoints()), name, props);
+    }
+
+    private Behavior<StoreFlusher.Command> storeFlusher() {
+        var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
+        var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
+        return StoreFlusher.create(stores, pacing, dependencies.environment().clock(), dependencies.metrics());
+    }
+
+    private Behavior<SnapshotReceiver.Command> snapshotReceiver() {
+        return SnapshotReceiver.create(new SnapshotReceiver.Dependencies(
+                identity,
+                peers,
+                files.state(),
+                files.stores(),
+                dependencies.environment(),
+                SNAPSHOTS,
+                dependencies.metrics().snapshots()));
+    }
+
+    private Behavior<CorruptionChecker.Command> corruptionChecker(ActorRef<RaftNode.Command> raftNode) {
+        return CorruptionChecker.create(new CorruptionChecker.Dependencies(
+                facade,
+                facade,
+                facade,
+                peers,
+                raftNode,
+                receiver,
+                dependencies.environment().clock(),
+                config.corruptionChecks()));
+    }
+
+    private RaftNodeDependencies raftNodeDependencies(Listener listener) {
+        var state = files.state();
+        var retention = new RaftNodeSettings.LogRetention(config.snapshotCount(), config.catchupEntries());
+        var settings = new RaftNodeSettings(
+                raftConfig(),
+                ServerVersion.parse(config.serverVersion()),
+                config.heartbeat(),
+                config.initialTickAdvance(),
+                config.requestTimeout(),
+                retention);
+        var applier = new ApplierDependencies(
+                state,
+                pending,
+                new ReadExecutor(context.getSystem().executionContext()),
+                new ApplierDependencies.Actors(watchHub, lessor, flusher),
+                dependencies.environment(),
+                dependencies.metrics());
+        var snapshots = new SnapshotSource(
+                state,
+                identity,
+                peers,
+                dependencies.environment().clock(),
+                SNAPSHOTS,
+                dependencies.metrics().snapshots());
+        return new RaftNodeDependencies(
+                settings,
+                applier,
+                new RaftNodeDependencies.Peers(peers, facade.connections()),
+                new RaftNodeDependencies.Snapshots(snapshots, receiver),
+                walReader,
+                new RaftNodeDependencies.Listeners(listener::onStatus, peerList));
+    }
+
+    private RaftConfig raftConfig() {
+        var defaults = RaftConfig.of(identity.memberId());
+        var memory = dependencies.environment().memory();
+        long proposals = memory.of(Budget.PROPOSALS).limitBytes();
+        return RaftConfig.builder(identity.memberId())
+                .electionTicks(Math.toIntExact(
+                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()))
+                .preVote(config.preVote())
+                .maxInflightBytes(Math.min(
+                        defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / MAX_LAGGING_PEERS))
+                .maxUncommittedBytes(proposals)
+                .maxLogBytes(memory.of(Budget.LOG).limitBytes()
+                        + memory.of(Budget.STORE).limitBytes()
+                        + proposals)
+                .build();
+    }
+
+    /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */
+    void announceLeaving() {
+        for (var other : files.state().members().all()) {
+            if (other.getID() != identity.memberId()) {
+                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID()));
+            }
+        }
+    }
+
+    /** Returns this member's peer URLs from the last membership that contained it. */
+    List<String> ownPeerUrls() {
+        return peerList.ownPeerUrls();
+    }
+
+    /** Compares the store with those of the other members; see {@link CorruptionChecker.CheckBeforeServing}. */
+    void checkStore(Consumer<Boolean> whenDone) {
+        corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
+    }
+
+    /** Notifies the actors that need a leader that it has changed, or that there is none. */
+    void onLeaderChanged() {
+        forwarder.tell(LeaderForwarder.LeaderChanged.INSTANCE);
+        publisher.tell(AttributePublisher.LeaderChanged.INSTANCE);
+    }
+}

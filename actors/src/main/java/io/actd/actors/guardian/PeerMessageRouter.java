@@ -1,0 +1,93 @@
+package io.actd.actors.guardian;
+
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.membership.PeerVersions;
+import io.actd.actors.membership.StatusExchange;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerListener;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.role.RaftNode;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.raft.Message;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes peer messages to the actors that handle them. It is not an actor itself, which saves one mailbox hop per
+ * message.
+ *
+ * <p>Until the actors are attached it drops every message, as if the process had not started yet.
+ */
+final class PeerMessageRouter implements PeerListener {
+    /**
+     * The destinations of peer messages.
+     *
+     * @param introductions receives the addresses that senders advertise; must not block
+     */
+    record ActorRefs(
+            ActorRef<RaftNode.Command> raftNode,
+            ActorRef<LeaderForwarder.Command> forwarder,
+            ActorRef<SnapshotReceiver.Command> receiver,
+            ActorRef<CorruptionChecker.Command> corruption,
+            StatusExchange statuses,
+            Consumer<PeerAddress> introductions) {}
+
+    private final PeerConnections connections;
+    private final PeerVersions versions;
+    private volatile @Nullable ActorRefs actors;
+
+    PeerMessageRouter(PeerConnections connections, PeerVersions versions) {
+        this.versions = versions;
+        this.connections = connections;
+    }
+
+    void attach(ActorRefs all) {
+        actors = all;
+    }
+
+    @Override
+    public void onMessage(PeerMessage message) {
+        connections.recordMessage(message.from());
+        var to = actors;
+        if (to == null) return;
+        switch (message) {
+            case PeerMessage.Raft raft -> to.raftNode().tell(new RaftNode.Receive(raft.message()));
+            case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
+            case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
+            case PeerMessage.Leaving leaving -> {
+                connections.recordShutdown(leaving.from());
+                versions.forget(leaving.from());
+                to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
+            }
+            case PeerMessage.ProposalsRejected failure -> to.raftNode().tell(new RaftNode.ProposalsRejected(failure));
+            case PeerMessage.RepeatedProposal repeated ->
+                to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
+            case PeerMessage.Alive alive -> {
+                versions.record(alive.from(), alive.version());
+                if (!alive.peerUrls().isEmpty())
+                    to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
+            }
+            case PeerMessage.StatusRequest request -> to.statuses().onRequest(request);
+            case PeerMessage.StatusResponse response -> to.statuses().onResponse(response);
+            case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
+            case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
+            case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
+        }
+    }
+
+    @Override
+    public void onUnreachable(long peer) {
+        var to = actors;
+        if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
+    }
+
+    @Override
+    public void onUnsent(PeerMessage message) {
+        var to = actors;
+        if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
+            to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
+    }
+}

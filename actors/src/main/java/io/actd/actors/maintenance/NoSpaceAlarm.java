@@ -1,0 +1,57 @@
+package io.actd.actors.maintenance;
+
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.StatusApi;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.InternalRaftRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The NOSPACE alarm of a member (spec MT-6). While it is active, writes are rejected (spec MT-7). */
+public final class NoSpaceAlarm {
+    private static final Logger LOG = LoggerFactory.getLogger(NoSpaceAlarm.class);
+
+    private NoSpaceAlarm() {}
+
+    /** Logs that the heap caused the alarm, because clients get the same error as for an exceeded quota. */
+    public static void logHeapFull(ReadApi member) {
+        var share = member.memory().of(Budget.STATE);
+        LOG.atWarn()
+                .addKeyValue("held-bytes", share.usedBytes())
+                .addKeyValue("limit-bytes", share.limitBytes())
+                .addKeyValue("key-index-bytes", member.state().store().indexBytes())
+                .log(
+                        "keys, revisions and leases have filled their part of the heap; raising alarm NOSPACE. Delete keys or"
+                                + " revoke leases, and compact, or give every member a larger heap");
+    }
+
+    /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
+    public static Command of(StatusApi member, ProposalApi proposals) {
+        return command(AlarmRequest.AlarmAction.ACTIVATE, member.memberId(), proposals);
+    }
+
+    /** Returns the command that clears the NOSPACE alarm of a member, unless a client has raised it. */
+    static Command clear(long memberId, ProposalApi proposals) {
+        return command(AlarmRequest.AlarmAction.DEACTIVATE, memberId, proposals);
+    }
+
+    private static Command command(AlarmRequest.AlarmAction action, long memberId, ProposalApi proposals) {
+        return Command.of(InternalRaftRequest.newBuilder()
+                .setHeader(Command.internalHeader(proposals.nextRequestId()))
+                .setAlarm(AlarmRequest.newBuilder()
+                        .setAction(action)
+                        .setMemberID(memberId)
+                        .setAlarm(AlarmType.NOSPACE))
+                .build());
+    }
+
+    /** Returns whether NOSPACE is active for this member. */
+    public static boolean isRaised(ReadApi member) {
+        return member.state().alarms().active(AlarmType.NOSPACE).stream()
+                .anyMatch(alarm -> alarm.getMemberID() == member.memberId());
+    }
+}

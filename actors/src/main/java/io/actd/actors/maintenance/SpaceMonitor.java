@@ -1,0 +1,188 @@
+package io.actd.actors.maintenance;
+
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.state.MemberIds;
+import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Monitors the free space on the disks of the store and the WAL. Below the reserve it raises NOSPACE for this member,
+ * as for an exceeded quota, and raises it again if the operator disarms it too early. Reads, deletes, compactions and
+ * revocations continue in the remaining space.
+ *
+ * <p>It also raises the alarm when the replicated state exceeds its memory budget on this member. Members check that
+ * budget before they propose, so this happens only if peers have larger heaps.
+ *
+ * <p>It clears this member's alarm once the disks, the backend quota and the heap have all had room to spare for a few
+ * seconds. It also clears the alarm of a member that is no longer in the cluster, but never one that a client raised.
+ *
+ * <p>Sender: its own timer. Limits: one proposal at a time. On failure, such as an I/O error from the file system, it
+ * is restarted with backoff and loses no important state. File system calls may block, so it runs on the blocking
+ * dispatcher.
+ */
+public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> {
+    /** Messages to this actor. */
+    public sealed interface Command {}
+
+    private enum Tick implements Command {
+        INSTANCE
+    }
+
+    /** The proposal has completed. If it had no effect, a later tick retries. */
+    private enum AlarmProposed implements Command {
+        INSTANCE
+    }
+
+    /** Short enough that a fast disk writes only a fraction of the default reserve meanwhile. */
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /** The member exits if LevelDB cannot write its tables, which need up to half of this. */
+    private static final long MIN_RESERVE_BYTES = 128L << 20;
+
+    /** The alarm is cleared after this many consecutive ticks with room to spare. */
+    private static final int TICKS_BEFORE_CLEARING = 15;
+
+    /** A limit has room to spare if one part in this many is free. */
+    private static final int SPARE_DIVISOR = 10;
+
+    /** A small backend quota needs room for a large request instead, up to half of the quota. */
+    private static final long LARGE_REQUEST_BYTES = 2 << 20;
+
+    /** Restarts with exponential backoff, so that a failing file system is not polled constantly. */
+    public static final SupervisorStrategy ON_FAILURE =
+            SupervisorStrategy.restartWithBackoff(INTERVAL, Duration.ofMinutes(1), 0);
+
+    private final MemberApi member;
+    private final Disk disk;
+    private final List<Path> directories;
+    private final long reserveBytes;
+    private final long quotaBytes;
+    private boolean lowOnSpace;
+    private boolean proposing;
+    private int ticksWithRoom;
+
+    private SpaceMonitor(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            MemberApi member,
+            MemberConfig config,
+            Disk disk) {
+        super(context);
+        context.setLoggerName(SpaceMonitor.class); // otherwise the logger is named after the timer scheduler
+        this.member = member;
+        this.disk = disk;
+        this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
+        this.reserveBytes = Math.max(config.diskReserveBytes(), MIN_RESERVE_BYTES);
+        this.quotaBytes = config.quotaBytes();
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, INTERVAL);
+    }
+
+    /** Creates the behavior, which must run on a blocking dispatcher. */
+    public static Behavior<Command> create(MemberApi member, MemberConfig config, Disk disk) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new SpaceMonitor(context, timers, member, config, disk)));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Tick tick -> onTick();
+            case AlarmProposed result -> proposing = false;
+        }
+        return this;
+    }
+
+    private void onTick() {
+        boolean wasLow = lowOnSpace;
+        lowOnSpace = false;
+        boolean disksHaveRoom = true;
+        for (var directory : directories) {
+            long usable = usableBytes(directory);
+            disksHaveRoom &= usable - reserveBytes >= reserveBytes / SPARE_DIVISOR;
+            if (usable >= reserveBytes) continue;
+            lowOnSpace = true;
+            if (!wasLow) logLowSpace(directory, usable);
+        }
+        if (wasLow && !lowOnSpace) {
+            getContext().getLog().info("free disk space is above the reserve again");
+        }
+        var state = member.memory().of(Budget.STATE);
+        boolean heapFull = state.usedBytes() > state.limitBytes();
+        if ((lowOnSpace || heapFull) && !proposing && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
+            if (heapFull) NoSpaceAlarm.logHeapFull(member);
+            propose(NoSpaceAlarm.of(member, member));
+        }
+        clearIfRecovered(disksHaveRoom);
+    }
+
+    private void clearIfRecovered(boolean disksHaveRoom) {
+        var alarms = member.state().alarms();
+        var clearable = alarms.active(AlarmType.NOSPACE).stream()
+                .filter(alarms::isAutomatic)
+                .map(AlarmMember::getMemberID)
+                .filter(id ->
+                        id == member.memberId() || member.state().members().find(id) == null)
+                .findFirst();
+        ticksWithRoom =
+                clearable.isPresent() && disksHaveRoom && heapHasRoom() && quotaHasRoom() ? ticksWithRoom + 1 : 0;
+        if (ticksWithRoom < TICKS_BEFORE_CLEARING
+                || proposing
+                || !member.status().hasLeader()) return;
+        ticksWithRoom = 0;
+        long memberId = clearable.orElseThrow();
+        getContext()
+                .getLog()
+                .atInfo()
+                .addKeyValue("member-id", MemberIds.hex(memberId))
+                .log("there is space again; clearing alarm NOSPACE");
+        propose(NoSpaceAlarm.clear(memberId, member));
+    }
+
+    private boolean heapHasRoom() {
+        var state = member.memory().of(Budget.STATE);
+        return state.limitBytes() - state.usedBytes() >= state.limitBytes() / SPARE_DIVISOR;
+    }
+
+    private boolean quotaHasRoom() {
+        long spareBytes = Math.max(quotaBytes / SPARE_DIVISOR, Math.min(LARGE_REQUEST_BYTES, quotaBytes / 2));
+        return quotaBytes <= 0 || quotaBytes - member.state().store().sizeBytes() >= spareBytes;
+    }
+
+    private long usableBytes(Path directory) {
+        try {
+            return disk.usableBytes(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot determine the free space in " + directory, e);
+        }
+    }
+
+    private void logLowSpace(Path directory, long usable) {
+        getContext()
+                .getLog()
+                .atWarn()
+                .addKeyValue("path", directory)
+                .addKeyValue("usable-bytes", usable)
+                .addKeyValue("reserve-bytes", reserveBytes)
+                .log("the disk is nearly full; raising alarm");
+    }
+
+    private void propose(io.actd.persistence.state.Command alarm) {
+        proposing = true;
+        var self = getContext().getSelf();
+        member.propose(alarm, outcome -> self.tell(AlarmProposed.INSTANCE));
+    }
+}

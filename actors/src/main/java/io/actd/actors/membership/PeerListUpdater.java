@@ -1,0 +1,74 @@
+package io.actd.actors.membership;
+
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.state.MembershipView;
+import io.actd.protocol.api.Member;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * Passes the applied members and their addresses to the transport, and detects this member's removal. Run it at startup
+ * and after each membership change.
+ */
+public final class PeerListUpdater implements Runnable {
+    private final long self;
+    private final MembershipView members;
+    private final List<Member> initialMembers;
+    private final PeerTransport peers;
+    private final PeerConnections connections;
+    private final Runnable onRemoved;
+    private volatile List<String> ownPeerUrls;
+
+    /** Creates an updater that runs {@code onRemoved} when it finds this member removed. */
+    public PeerListUpdater(
+            MemberConfig config,
+            MembershipView members,
+            PeerTransport peers,
+            PeerConnections connections,
+            Runnable onRemoved) {
+        this.self = config.self().getID();
+        this.members = members;
+        this.initialMembers = config.initialMembers();
+        this.peers = peers;
+        this.connections = connections;
+        this.onRemoved = onRemoved;
+        this.ownPeerUrls = config.self().getPeerURLsList();
+    }
+
+    /** From the last membership that contained this member; the flags may differ after a restart. */
+    public List<String> ownPeerUrls() {
+        return ownPeerUrls;
+    }
+
+    @Override
+    public void run() {
+        var applied = members.all();
+        var known = applied.isEmpty() ? initialMembers : applied;
+        var ids = new HashSet<Long>();
+        var addresses = new ArrayList<PeerAddress>();
+        for (var member : known) {
+            ids.add(member.getID());
+            if (member.getID() == self) ownPeerUrls = member.getPeerURLsList();
+            // An update may have removed all its URLs (spec M-9), which makes it unreachable.
+            if (member.getPeerURLsCount() > 0) {
+                addresses.add(new PeerAddress(member.getID(), member.getPeerURLsList()));
+            }
+        }
+        peers.members(addresses);
+        connections.retain(ids);
+        if (members.wasRemoved(self)) onRemoved.run();
+    }
+
+    /**
+     * Passes the address of a sender that is not in the applied membership to the transport. Unless it was removed, it
+     * must have joined by a change that is not applied yet. Called on any thread.
+     */
+    public void introduce(PeerAddress sender) {
+        long id = sender.memberId();
+        if (members.find(id) == null && !members.wasRemoved(id)) peers.introduce(sender);
+    }
+}

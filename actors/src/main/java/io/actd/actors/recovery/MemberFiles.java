@@ -1,0 +1,101 @@
+package io.actd.actors.recovery;
+
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.state.ResponseHeaders;
+import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.wal.Wal;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.LogRollbackException;
+import io.actd.raft.invariant.Invariant;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.Executor;
+
+/**
+ * The open files of a member.
+ *
+ * @param disk the identity of its disk
+ * @param wal the recovered WAL
+ * @param state the applied state
+ * @param stores the directories of its store and of received snapshots
+ * @param storeName the directory of the store in use
+ */
+public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
+    /**
+     * Opens the files, or creates them for a new member; blocking I/O. On failure it closes what it has opened, because
+     * the process may retry, and the WAL and the store are locked while they are open.
+     */
+    public static MemberFiles open(
+            MemberConfig config, MemberDependencies dependencies, Executor background, ResponseHeaders headers) {
+        var environment = dependencies.environment();
+        var options = MemberWalOptions.of(config, dependencies, background);
+        var disk = environment.disk();
+        var snapDir = config.dataDir().resolve("member").resolve("snap");
+        try {
+            disk.createDirectories(snapDir);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create " + snapDir, e);
+        }
+        boolean restart = Wal.exists(disk, config.walDir());
+        var identity = DiskIdentity.of(environment, config.walDir());
+        var wal = restart
+                ? Wal.open(environment, config.walDir(), options)
+                : WalBootstrap.createLog(config, environment, options);
+        Backend backend = null;
+        try {
+            if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
+            var stores = new StoreDirectories(dependencies.storage().engine(), environment, snapDir);
+            var store = stores.openFor(wal.recovered());
+            backend = store.backend();
+            var state =
+                    load(config, environment, backend, headers, wal.recovered().lastIndex());
+            long metadata = wal.recovered().snapshot().index();
+            Invariant.check(
+                    metadata <= state.appliedIndex(), "store-reaches-log-start", metadata, state.appliedIndex());
+            if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
+                // The new incarnation is written first: after a crash here the old peers are ignored, and the next
+                // start resumes.
+                var alone = Incarnation.forced(
+                        environment.random().nextLong(), environment.clock().epochMillis());
+                identity = identity.withIncarnation(alone, environment, config.walDir());
+                ForceNewCluster.of(config.self().getID(), wal.recovered(), state)
+                        .write(wal);
+                wal.close();
+                wal = Wal.open(environment, config.walDir(), options);
+            }
+            return new MemberFiles(identity, wal, state, stores, store.name());
+        } catch (RuntimeException | LinkageError failure) {
+            try (var openLog = wal;
+                    var openStore = backend) {
+                throw failure;
+            }
+        }
+    }
+
+    private static StateMachine load(
+            MemberConfig config, Environment environment, Backend store, ResponseHeaders headers, long lastIndex) {
+        var options = new StateMachine.Options(
+                config.quotaBytes(),
+                config.minLeaseTtlSeconds(),
+                config.reconfiguration().maxLearners(),
+                ServerVersion.parse(config.serverVersion()));
+        var state =
+                StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
+        if (lastIndex >= state.appliedIndex()) return state;
+        throw new LogRollbackException("the log in " + config.walDir() + " ends at entry " + lastIndex
+                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing");
+    }
+
+    /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */
+    public void close() {
+        state.close();
+        wal.close();
+    }
+}
