@@ -1,9 +1,8 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.flag.GoDuration;
+import io.actd.protocol.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -84,7 +83,7 @@ public record AuthSettings(Optional<Duration> simpleTokenTtl, Optional<Jwt> jwt,
             try {
                 var ttl = GoDuration.parse(text);
                 if (ttl.compareTo(Duration.ZERO) > 0) return ttl;
-            } catch (BadValueException e) {
+            } catch (IllegalArgumentException e) {
                 throw new ConfigException(FLAG + "ttl: " + e.getMessage());
             }
             throw new ConfigException(FLAG + "ttl must be >0 (set to " + text + ")");

@@ -1,10 +1,9 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.MemberConfig.AutoCompaction;
-import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.flag.GoDuration;
+import io.actd.protocol.GoDuration;
 import java.time.Duration;
 
 /** Parses {@code --auto-compaction-mode} and {@code --auto-compaction-retention} (spec OP-93, V10, V11). */
@@ -19,7 +18,7 @@ final class CompactionRetention {
         }
         try {
             read(mode, settings.text("auto-compaction-retention"));
-        } catch (BadValueException e) {
+        } catch (IllegalArgumentException e) {
             throw new ConfigException("error parsing CompactionRetention: " + e.getMessage());
         }
     }
@@ -27,19 +26,19 @@ final class CompactionRetention {
     static AutoCompaction of(FlagValues settings) {
         try {
             return read(settings.text("auto-compaction-mode"), settings.text("auto-compaction-retention"));
-        } catch (BadValueException e) {
+        } catch (IllegalArgumentException e) {
             throw new IllegalStateException(e);
         }
     }
 
     /** A plain number is hours or revisions; any other text is a duration, which revision mode reads as its nanoseconds. */
-    private static AutoCompaction read(String mode, String text) throws BadValueException {
+    private static AutoCompaction read(String mode, String text) {
         if (text.isEmpty()) return AutoCompaction.Off.INSTANCE;
         var plain = text.matches("\\d{1,18}");
         var revisions = mode.equals("revision");
         var hours = plain ? Long.parseLong(text) : 0;
         if (plain && !revisions && hours > Duration.ofNanos(Long.MAX_VALUE).toHours()) {
-            throw new BadValueException("time: invalid duration \"" + text + "h\"");
+            throw new IllegalArgumentException("time: invalid duration \"" + text + "h\"");
         }
         var retention = plain ? Duration.ofHours(revisions ? 0 : hours) : GoDuration.parse(text);
         var count = plain ? Long.parseLong(text) : retention.toNanos();

@@ -1,5 +1,6 @@
 package io.actd.node.flag;
 
+import io.actd.protocol.GoDuration;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
@@ -68,7 +69,7 @@ public record FlagType(Kind kind, List<String> choices) {
             case DURATION -> {
                 try {
                     GoDuration.parse(value);
-                } catch (BadValueException e) {
+                } catch (IllegalArgumentException e) {
                     throw new BadValueException("parse error");
                 }
             }

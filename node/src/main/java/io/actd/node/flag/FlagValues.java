@@ -1,5 +1,6 @@
 package io.actd.node.flag;
 
+import io.actd.protocol.GoDuration;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -7,9 +7,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.base.Ascii;
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
-import io.actd.node.flag.BadValueException;
-import io.actd.node.flag.GoDuration;
 import io.actd.node.health.Probe.Tls;
+import io.actd.protocol.GoDuration;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -43,7 +42,7 @@ final class DefinitionParser {
     static Definition parse(ByteString id, ByteString value) {
         try {
             return valid(id, value);
-        } catch (BadValueException e) {
+        } catch (IllegalArgumentException e) {
             return new Definition.Invalid("invalid check: " + e.getMessage());
         }
     }
@@ -59,8 +58,8 @@ final class DefinitionParser {
         return text.substring(text.indexOf('/') + 1);
     }
 
-    private static Definition valid(ByteString id, ByteString value) throws BadValueException {
-        if (!isInstance(id)) throw new BadValueException("the key must end with NAME/HOST:PORT");
+    private static Definition valid(ByteString id, ByteString value) {
+        if (!isInstance(id)) throw new IllegalArgumentException("the key must end with NAME/HOST:PORT");
         var json = object(value);
         var type = type(json);
         var probe = new Probe(
@@ -76,95 +75,96 @@ final class DefinitionParser {
                 threshold(json, "failure_threshold", 3));
     }
 
-    private static JsonNode object(ByteString value) throws BadValueException {
-        if (value.size() > MAX_BYTES) throw new BadValueException("larger than " + MAX_BYTES + " bytes");
+    private static JsonNode object(ByteString value) {
+        if (value.size() > MAX_BYTES) throw new IllegalArgumentException("larger than " + MAX_BYTES + " bytes");
         JsonNode json;
         try {
             json = JSON.readTree(value.toStringUtf8());
         } catch (IOException e) {
-            throw new BadValueException("not a JSON object");
+            throw new IllegalArgumentException("not a JSON object");
         }
-        if (!json.isObject()) throw new BadValueException("not a JSON object");
+        if (!json.isObject()) throw new IllegalArgumentException("not a JSON object");
         for (var field : json.properties()) {
             if (!FIELDS.contains(field.getKey()))
-                throw new BadValueException("unknown field \""
+                throw new IllegalArgumentException("unknown field \""
                         + Ascii.truncate(field.getKey(), 40, "...").replaceAll("\\P{Print}", "?") + "\"");
         }
         return json;
     }
 
-    private static Probe.Type type(JsonNode json) throws BadValueException {
+    private static Probe.Type type(JsonNode json) {
         var type =
                 switch (text(json, "type", "")) {
                     case "http" -> Probe.Type.HTTP;
                     case "tcp" -> Probe.Type.TCP;
                     case "grpc" -> Probe.Type.GRPC;
-                    default -> throw new BadValueException("type must be http, tcp or grpc");
+                    default -> throw new IllegalArgumentException("type must be http, tcp or grpc");
                 };
-        if (type != Probe.Type.HTTP && json.has("path")) throw new BadValueException("path needs the type http");
-        if (type != Probe.Type.GRPC && json.has("service")) throw new BadValueException("service needs the type grpc");
-        if (type == Probe.Type.TCP && flag(json, "tls")) throw new BadValueException("tls needs the type http or grpc");
+        if (type != Probe.Type.HTTP && json.has("path")) throw new IllegalArgumentException("path needs the type http");
+        if (type != Probe.Type.GRPC && json.has("service"))
+            throw new IllegalArgumentException("service needs the type grpc");
+        if (type == Probe.Type.TCP && flag(json, "tls"))
+            throw new IllegalArgumentException("tls needs the type http or grpc");
         return type;
     }
 
-    private static HostAndPort target(String text) throws BadValueException {
+    private static HostAndPort target(String text) {
         try {
             if (text.matches(ADDRESS) && HostAndPort.fromString(text).getPort() > 0)
                 return HostAndPort.fromString(text);
         } catch (IllegalArgumentException e) {
             // reported below
         }
-        throw new BadValueException("target must be HOST:PORT");
+        throw new IllegalArgumentException("target must be HOST:PORT");
     }
 
     /** The syntax of a URI excludes spaces and line breaks, with which a path could add headers or requests. */
-    private static String path(String text) throws BadValueException {
+    private static String path(String text) {
         try {
             var uri = new URI(text);
             if (text.startsWith("/") && uri.getRawFragment() == null) return uri.toASCIIString();
         } catch (URISyntaxException e) {
             // reported below
         }
-        throw new BadValueException("path must be the path of a URL, such as /health");
+        throw new IllegalArgumentException("path must be the path of a URL, such as /health");
     }
 
-    private static Tls tls(JsonNode json) throws BadValueException {
+    private static Tls tls(JsonNode json) {
         boolean skipVerify = flag(json, "tls_skip_verify");
         if (flag(json, "tls")) return skipVerify ? Tls.UNVERIFIED : Tls.VERIFIED;
-        if (skipVerify) throw new BadValueException("tls_skip_verify needs tls");
+        if (skipVerify) throw new IllegalArgumentException("tls_skip_verify needs tls");
         return Tls.OFF;
     }
 
-    private static String text(JsonNode json, String field, String defaultValue) throws BadValueException {
+    private static String text(JsonNode json, String field, String defaultValue) {
         if (!json.has(field)) return defaultValue;
-        if (!json.get(field).isTextual()) throw new BadValueException(field + " must be a string");
+        if (!json.get(field).isTextual()) throw new IllegalArgumentException(field + " must be a string");
         return json.get(field).textValue();
     }
 
-    private static boolean flag(JsonNode json, String field) throws BadValueException {
+    private static boolean flag(JsonNode json, String field) {
         if (json.has(field) && !json.get(field).isBoolean())
-            throw new BadValueException(field + " must be true or false");
+            throw new IllegalArgumentException(field + " must be true or false");
         return json.path(field).booleanValue();
     }
 
-    private static Duration duration(JsonNode json, String field, String defaultValue, Duration min, Duration max)
-            throws BadValueException {
+    private static Duration duration(JsonNode json, String field, String defaultValue, Duration min, Duration max) {
         try {
             var text = text(json, field, defaultValue);
             // The limit keeps the parser's regular expression from recursing deeply.
             var duration = text.length() > 32 ? Duration.ZERO : GoDuration.parse(text);
             if (duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0) return duration;
-        } catch (BadValueException e) {
+        } catch (IllegalArgumentException e) {
             // reported below
         }
-        throw new BadValueException(field + " must be a duration from \"" + GoDuration.format(min) + "\" to \""
+        throw new IllegalArgumentException(field + " must be a duration from \"" + GoDuration.format(min) + "\" to \""
                 + GoDuration.format(max) + "\"");
     }
 
-    private static int threshold(JsonNode json, String field, int defaultValue) throws BadValueException {
+    private static int threshold(JsonNode json, String field, int defaultValue) {
         if (!json.has(field)) return defaultValue;
         var number = json.get(field);
         if (number.isInt() && number.intValue() >= 1 && number.intValue() <= MAX_THRESHOLD) return number.intValue();
-        throw new BadValueException(field + " must be a number from 1 to " + MAX_THRESHOLD);
+        throw new IllegalArgumentException(field + " must be a number from 1 to " + MAX_THRESHOLD);
     }
 }

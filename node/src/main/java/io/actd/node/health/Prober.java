@@ -1,8 +1,8 @@
 package io.actd.node.health;
 
 import com.google.common.net.InetAddresses;
-import io.actd.node.flag.GoDuration;
 import io.actd.node.health.Probe.Result;
+import io.actd.protocol.GoDuration;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

@@ -2,7 +2,7 @@ package io.actd.node.log;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.actd.node.flag.GoDuration;
+import io.actd.protocol.GoDuration;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.actd.node.flag;
+package io.actd.protocol;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -24,11 +24,12 @@ public final class GoDuration {
     /**
      * Parses a duration as Go's {@code time.ParseDuration} does.
      *
-     * @throws BadValueException if the text is malformed or exceeds 292 years
+     * @throws IllegalArgumentException if the text is malformed or exceeds 292 years
      */
-    public static Duration parse(String text) throws BadValueException {
+    public static Duration parse(String text) {
         if (text.equals("0") || text.equals("+0") || text.equals("-0")) return Duration.ZERO;
-        if (!WHOLE.matcher(text).matches()) throw new BadValueException("time: invalid duration \"" + text + "\"");
+        if (!WHOLE.matcher(text).matches())
+            throw new IllegalArgumentException("time: invalid duration \"" + text + "\"");
         var sum = BigDecimal.ZERO;
         var parts = PART.matcher(text);
         while (parts.find()) {
@@ -37,7 +38,7 @@ public final class GoDuration {
             sum = sum.add(new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(unit)));
         }
         var nanos = text.startsWith("-") ? sum.negate().toBigInteger() : sum.toBigInteger();
-        if (nanos.bitLength() > 63) throw new BadValueException("time: invalid duration \"" + text + "\"");
+        if (nanos.bitLength() > 63) throw new IllegalArgumentException("time: invalid duration \"" + text + "\"");
         return Duration.ofNanos(nanos.longValue());
     }
 
