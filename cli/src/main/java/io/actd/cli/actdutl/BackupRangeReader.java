@@ -6,7 +6,7 @@ import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RevisionRecords;
-import io.actd.persistence.state.RangeAssembler;
+import io.actd.persistence.state.RangeScan;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
@@ -36,7 +36,7 @@ public final class BackupRangeReader {
         var reader = new BackupRangeReader(KeyRange.of(request.getKey(), request.getRangeEnd()));
         reader.readSnapshot(point);
         if (point.revision() > point.snapshot().revision()) reader.readChanges(point);
-        return RangeAssembler.assemble(request, List.copyOf(reader.keyValues.values()))
+        return RangeScan.evaluate(request, List.copyOf(reader.keyValues.values()))
                 .setHeader(ResponseHeader.newBuilder().setRevision(point.revision()))
                 .build();
     }

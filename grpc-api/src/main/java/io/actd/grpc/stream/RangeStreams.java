@@ -7,6 +7,8 @@ import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.IncrementalResponse;
 import io.actd.grpc.call.RpcException;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.state.RangePages;
+import io.actd.persistence.state.RangeScan;
 import io.actd.persistence.state.RequestChecks;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
@@ -72,11 +74,7 @@ public final class RangeStreams {
                     case DESCEND, UNRECOGNIZED -> false;
                 };
         if (!inOrder) return EtcdError.STREAM_SORT_UNSUPPORTED;
-        boolean filtered = request.getMinModRevision() != 0
-                || request.getMaxModRevision() != 0
-                || request.getMinCreateRevision() != 0
-                || request.getMaxCreateRevision() != 0;
-        return filtered ? EtcdError.STREAM_FILTER_UNSUPPORTED : null;
+        return RangeScan.hasFilters(request) ? EtcdError.STREAM_FILTER_UNSUPPORTED : null;
     }
 
     private Source<RangeStreamResponse, NotUsed> pages(RangeRequest request, Caller caller) {
@@ -84,12 +82,11 @@ public final class RangeStreams {
         var error = access.authorize(caller, checks -> checks.checkRead(request));
         if (error != null) return Source.failed(new RpcException(error));
         var executor = member.listExecutor();
-        // Pages come in key order; a sort target without an order would sort within each page.
-        var byKey = request.toBuilder().clearSortOrder().clearSortTarget().build();
         var responseMemory = caller.memory(MemoryBudgets.Budget.REPLIES, member.memory());
         return IncrementalResponse.of(
                         () -> {
-                            var pages = new RangePages(state, byKey, responseMemory, maxRequestBytes);
+                            var pages = new RangePages(
+                                    state::store, member::header, request, responseMemory, maxRequestBytes);
                             return new IncrementalResponse.PartReader<>(pages::next, pages::close);
                         },
                         executor)

@@ -46,8 +46,7 @@ record CheckStore(MemberApi member, long term, ByteString servicePrefix) {
     }
 
     Optional<KeyValue> get(ByteString prefix, ByteString id) {
-        var range = KeyRange.of(prefix.concat(id), ByteString.EMPTY);
-        return member.state().store().range(range, 0, 0).kvs().stream().findFirst();
+        return Optional.ofNullable(member.state().store().get(prefix.concat(id)));
     }
 
     /** Returns 0 if the instance key does not exist. */

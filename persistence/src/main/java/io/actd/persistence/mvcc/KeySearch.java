@@ -24,10 +24,8 @@ final class KeySearch {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Candidate(byte[] key, boolean matches) {}
 
-    private final KeyIndex index;
-    private final KeyValueReader records;
+    private final ReadTxn txn;
     private final SearchRequest request;
-    private final long revision;
     private final long limit;
     private final TextMatcher text;
     private final SearchResponse.Builder response = SearchResponse.newBuilder();
@@ -36,11 +34,9 @@ final class KeySearch {
     private long candidateBytes;
     private long responseBytes;
 
-    KeySearch(KeyIndex index, KeyValueReader records, SearchRequest request, long revision) {
-        this.index = index;
-        this.records = records;
+    KeySearch(ReadTxn txn, SearchRequest request) {
+        this.txn = txn;
         this.request = request;
-        this.revision = revision;
         this.limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), MAX_LIMIT);
         this.text = new TextMatcher(request.getText().toByteArray());
     }
@@ -49,9 +45,9 @@ final class KeySearch {
     SearchResponse.Builder run() {
         var range = KeyRange.ofPrefix(request.getPrefix());
         if (!request.getPageToken().isEmpty()) range = KeyRange.of(request.getPageToken(), range.end());
-        var present = ReadRevision.of(revision);
+        var present = ReadRevision.of(txn.oldestRevision);
         long work = 0;
-        for (var keys = index.slice(range).ascending(); keys.next(); ) {
+        for (var keys = txn.store.index.slice(range).ascending(); keys.next(); ) {
             var key = keys.key();
             if (candidateBytes >= MAX_BYTES && !addCandidates()) return response;
             if (work >= MAX_WORK_BYTES) {
@@ -76,9 +72,7 @@ final class KeySearch {
 
     /** Moves the matching candidates to the response. Returns false if one of them did not fit. */
     private boolean addCandidates() {
-        var keyValues = records.getAll(values);
-        if (keyValues == null) throw new ReadCompactedException(revision);
-        var next = keyValues.iterator();
+        var next = txn.fetch(values).iterator();
         for (var candidate : candidates) {
             if (!candidate.matches && !text.occursIn(next.next().getValue().toByteArray())) continue;
             var key = ByteString.copyFrom(candidate.key);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads are thus optimistic, and each result must be validated by guarantee 3 or 4:
  *
  * <ul>
- * <li>{@link #range}, {@link #getAt}, {@link #history}, {@link #boundedHistory} and {@link #hashKv} validate their
+ * <li>{@link #get}, {@link #count}, {@link #getAt}, {@link #history}, {@link #boundedHistory} and {@link #hashKv} validate their
  *     results themselves. They retry or report the compaction; {@link #getAt} reports it as null.
  * <li>{@link PagedRange} and {@link RevisionReader} validate each page, and throw {@link ReadCompactedException}. The
  *     caller must abandon the read and close the reader. {@link IncrementalHash#value} is empty instead.
@@ -72,14 +73,13 @@ public final class MvccStore {
         void onAttached(ByteString key, long lease);
     }
 
-    private final BufferedBackend backend;
-    private final Environment environment;
-    private final KeyIndex index;
-    private final RecordCache cache;
-    private final KeyValueReader keyValueReader;
-    private final RangeReader reader;
-    private final CompactionQueue compactions;
-    private final OpenReads openReads;
+    final BufferedBackend backend;
+    final Environment environment;
+    final KeyIndex index;
+    final RecordCache cache;
+    final KeyValueReader records;
+    final CompactionQueue compactions;
+    final OpenReads openReads;
     private final PhysicalCompaction.Context compactionContext;
     private final OperationCounters operations = new OperationCounters();
     // Covers only bucket {@code key}, because the records of other buckets are few and small.
@@ -106,8 +106,7 @@ public final class MvccStore {
         this.environment = environment;
         this.index = loaded.index();
         this.cache = new RecordCache(cacheBytes);
-        this.keyValueReader = new KeyValueReader(backend, cache);
-        this.reader = new RangeReader(index, keyValueReader);
+        this.records = new KeyValueReader(backend, cache);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
         this.recentWrites = new RecentWrites(environment.clock());
@@ -208,38 +207,42 @@ public final class MvccStore {
         return new FlushedView(view, recordStats.added() - removed, recordStats.addedBytes() - removedBytes);
     }
 
-    /**
-     * Reads the key-values of a range (spec RG-4 to RG-8).
-     *
-     * @param atRevision 0 or less for the current revision
-     * @param limit 0 for no limit, -1 to only count
-     */
-    public RangeResult range(KeyRange range, long atRevision, long limit) {
-        operations.recordRange();
+    /** Returns the current key-value of a key, or null if it is absent. Blocking I/O. */
+    public @Nullable KeyValue get(ByteString key) {
+        return readCurrent(txn -> Optional.ofNullable(txn.get(key))).orElse(null);
+    }
+
+    /** Returns the current number of keys in a range. Reads only the index. */
+    public long count(KeyRange range) {
+        return readCurrent(txn -> txn.validated(index.slice(range).count(txn.oldestRevision)));
+    }
+
+    private <T> T readCurrent(Function<ReadTxn, T> read) {
+        operations.recordRead(1);
         while (true) {
-            long current = revision;
-            var error = checkRevision(atRevision, current);
-            if (error != null) return new RangeResult(error, current, 0, List.of());
-            long at = atRevision > 0 ? atRevision : current;
-            var result = reader.read(range, at, limit, current);
-            if (at >= compactedRevision) {
-                if (result == null) throw missingRecord(at);
-                return result;
+            try {
+                return read.apply(optimisticRead(revision));
+            } catch (ReadCompactedException e) {
+                // try again at a newer revision
             }
-            // A compaction intervened. The retry either reports it or reads at a newer revision.
         }
     }
 
     /**
-     * Opens a transaction for reads at this revision or later ones. It must be closed.
+     * Opens a transaction for long-running reads at this revision or later ones. While it is open and in use,
+     * compactions retain these revisions for up to a minute. It must be closed.
      *
      * @throws ReadCompactedException if the revision is compacted
      */
     public ReadTxn read(long oldestRevision) {
-        var txn = new ReadTxn(index, keyValueReader, openReads, oldestRevision);
-        if (oldestRevision >= compactedRevision) return txn;
-        txn.close();
-        throw new ReadCompactedException(oldestRevision);
+        var txn = optimisticRead(oldestRevision);
+        txn.pin();
+        return txn.validated(txn);
+    }
+
+    /** Returns a transaction for short reads, which takes no lock and need not be closed. No compaction waits for it. */
+    public ReadTxn optimisticRead(long oldestRevision) {
+        return new ReadTxn(this, oldestRevision);
     }
 
     /**
@@ -289,10 +292,11 @@ public final class MvccStore {
      */
     public @Nullable KeyValue getAt(ByteString key, long atRevision) {
         if (atRevision <= 0 || checkRevision(atRevision, revision) != null) return null;
-        var result = reader.read(KeyRange.of(key, ByteString.EMPTY), atRevision, 0, atRevision);
-        if (atRevision < compactedRevision) return null;
-        if (result == null) throw missingRecord(atRevision);
-        return result.kvs().isEmpty() ? null : result.kvs().getFirst();
+        try {
+            return optimisticRead(atRevision).get(key);
+        } catch (ReadCompactedException e) {
+            return null;
+        }
     }
 
     /** Returns the mod revision of a key as of a revision, or 0 if the key is absent. Reads only the index, and is not validated. */
@@ -345,25 +349,20 @@ public final class MvccStore {
      * @throws ReadCompactedException if the revision was compacted before the page was complete
      */
     public SearchResponse.Builder search(SearchRequest request, long atRevision) {
-        try {
-            var page = new KeySearch(index, keyValueReader, request, atRevision).run();
-            if (atRevision >= compactedRevision) return page;
-        } catch (ReadCompactedException e) {
-            if (atRevision >= compactedRevision) throw missingRecord(atRevision);
-        }
-        throw new ReadCompactedException(atRevision);
+        var txn = optimisticRead(atRevision);
+        return txn.validated(new KeySearch(txn, request).run());
     }
 
     /** Returns a reader for the past changes of a range. Does no I/O. */
     public RangeHistory rangeHistory(KeyRange range) {
-        return new RangeHistory(index.slice(range), keyValueReader);
+        return new RangeHistory(index.slice(range), records);
     }
 
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the previous write has not been committed");
         writing = true;
-        return new StoreWriteTxn(this, index, reader, backend, cache);
+        return new WriteTxn(this);
     }
 
     void finish(long newRevision, long addedKeys, long addedRecords, long addedBytes) {
@@ -388,10 +387,6 @@ public final class MvccStore {
     EtcdError checkRevision(long atRevision, long current) {
         if (atRevision > current) return EtcdError.FUTURE_REVISION;
         return atRevision > 0 && atRevision < compactedRevision ? EtcdError.COMPACTED : null;
-    }
-
-    static IllegalStateException missingRecord(long revision) {
-        return new IllegalStateException("the index refers to a missing record, read at revision " + revision);
     }
 
     /**
@@ -442,8 +437,7 @@ public final class MvccStore {
      */
     public RevisionReader readRevision(long atRevision, KeyRange range, boolean prevKv) {
         boolean withPrevious = prevKv && atRevision > compactedRevision;
-        var source = new RevisionReader.Source(backend, index, keyValueReader, openReads, this::compactedRevision);
-        return new RevisionReader(source, atRevision, range, withPrevious);
+        return new RevisionReader(this, atRevision, range, withPrevious);
     }
 
     /**

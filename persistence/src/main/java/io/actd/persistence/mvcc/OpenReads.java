@@ -1,13 +1,14 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.environment.Clock;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks the revisions of long-running reads. A compaction postpones its deletions until the reads below it have
- * finished, but for at most {@link #MAX_WAIT_NANOS}. After that it invalidates them. Thread-safe.
+ * finished, but for at most {@link #MAX_WAIT_NANOS}. After that it closes them. Thread-safe.
  */
 final class OpenReads {
     /** A client that consumes its response more slowly than this must retry. */
@@ -16,56 +17,34 @@ final class OpenReads {
     /** A read that is idle for this long counts as abandoned, and compactions no longer wait for it. */
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A registered read. */
-    static final class OpenRead {
-        private final long revision;
-        private volatile boolean invalidated;
-        private volatile long lastUsedNanos;
-
-        private OpenRead(long revision, long now) {
-            this.revision = revision;
-            this.lastUsedNanos = now;
-        }
-
-        /** Returns true if records that the read needs may have been deleted. */
-        boolean isInvalidated() {
-            return invalidated;
-        }
-    }
-
     private final Clock clock;
-    private final Set<OpenRead> reads = ConcurrentHashMap.newKeySet();
+    private final Map<ReadTxn, Long> lastUsedNanos = new ConcurrentHashMap<>();
 
     OpenReads(Clock clock) {
         this.clock = clock;
     }
 
     /** Must be called before the reader checks whether the revision is compacted. */
-    OpenRead register(long revision) {
-        var read = new OpenRead(revision, clock.nanoTime());
-        reads.add(read);
-        return read;
+    void register(ReadTxn read) {
+        lastUsedNanos.put(read, clock.nanoTime());
     }
 
-    void touch(OpenRead read) {
-        read.lastUsedNanos = clock.nanoTime();
+    void touch(ReadTxn read) {
+        lastUsedNanos.replace(read, clock.nanoTime());
     }
 
-    void unregister(OpenRead read) {
-        reads.remove(read);
+    void unregister(ReadTxn read) {
+        lastUsedNanos.remove(read);
     }
 
-    /** Returns whether a compaction may start deleting, and invalidates the reads that it no longer waits for. */
+    /** Returns whether a compaction may start deleting, and closes the reads that it no longer waits for. */
     boolean tryStartCompaction(long compactedRevision, long acceptedNanos) {
         long now = clock.nanoTime();
         boolean waited = now - acceptedNanos > MAX_WAIT_NANOS;
-        for (var open = reads.iterator(); open.hasNext(); ) {
-            var read = open.next();
-            if (read.revision >= compactedRevision) continue;
-            if (!waited && now - read.lastUsedNanos <= IDLE_TIMEOUT_NANOS) return false;
-            read.invalidated = true;
-            open.remove();
-        }
+        var below = new HashMap<>(lastUsedNanos);
+        below.keySet().removeIf(read -> read.oldestRevision >= compactedRevision);
+        if (!waited && below.values().stream().anyMatch(used -> now - used <= IDLE_TIMEOUT_NANOS)) return false;
+        below.keySet().forEach(ReadTxn::close);
         return true;
     }
 

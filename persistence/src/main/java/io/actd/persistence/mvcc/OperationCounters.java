@@ -49,10 +49,6 @@ public final class OperationCounters {
         recordTxn(rangesRead, 0, 0, 0);
     }
 
-    void recordRange() {
-        ranges.increment();
-    }
-
     void recordTxn(int rangesRead, int putsDone, int deletesDone, long bytesPut) {
         if (rangesRead > 0) ranges.add(rangesRead);
         if (putsDone > 0) puts.add(putsDone);

@@ -16,21 +16,26 @@ public final class PagedRange {
     /**
      * The size of the first key-values of a range.
      *
-     * @param keyValues how many there are
      * @param fieldBytes their length as a repeated protobuf field with a tag of one byte
      * @param maxRecordBytes the length of the largest one
      */
-    public record Size(long keyValues, long fieldBytes, int maxRecordBytes) {}
+    public record Size(long fieldBytes, int maxRecordBytes) {
+        /** No key-values. */
+        public static final Size ZERO = new Size(0, 0);
 
-    /** This many key-values, encoded as a repeated protobuf field. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record EncodedPage(int keyValues, byte[] bytes) {}
+        /** Returns the size with one more key-value of this length. */
+        public Size plus(int recordBytes) {
+            long prefixBytes = 1L + CodedOutputStream.computeUInt32SizeNoTag(recordBytes);
+            return new Size(fieldBytes + prefixBytes + recordBytes, Math.max(maxRecordBytes, recordBytes));
+        }
+    }
 
     private final ReadTxn txn;
     private final KeyRange range;
     private final ReadRevision revision;
     private final boolean descending;
     private @Nullable ByteString lastKey;
+    private long returned;
     private boolean finished;
 
     PagedRange(ReadTxn txn, KeyRange range, ReadRevision revision, boolean descending) {
@@ -42,27 +47,26 @@ public final class PagedRange {
 
     /** Returns the number of keys in the whole range (spec RG-7). Reads only the index. */
     public long count() {
-        long count = txn.index().slice(range).count(revision);
-        txn.validate();
-        return count;
+        return finished ? returned : txn.validated(txn.store.index.slice(range).count(revision));
     }
 
     /** Returns the size of the first {@code limit} key-values of the whole range. Reads only the index. */
     public Size size(long limit) {
         long found = 0;
-        long bytes = 0;
-        int maxRecordBytes = 0;
-        for (var keys = cursor(txn.index().slice(range)); found < limit && keys.next(); ) {
+        var size = Size.ZERO;
+        for (var keys = cursor(range); found < limit && keys.next(); ) {
             var history = keys.history();
             int at = revision.liveIn(history);
             if (at < 0) continue;
-            int recordBytes = history.recordBytes(at);
             found++;
-            bytes += 1L + CodedOutputStream.computeUInt32SizeNoTag(recordBytes) + recordBytes;
-            maxRecordBytes = Math.max(maxRecordBytes, recordBytes);
+            size = size.plus(history.recordBytes(at));
         }
-        txn.validate();
-        return new Size(found, bytes, maxRecordBytes);
+        return txn.validated(size);
+    }
+
+    /** Returns true if a page has reached the end of the range. Otherwise the next page may still be empty. */
+    public boolean isFinished() {
+        return finished;
     }
 
     /**
@@ -70,45 +74,56 @@ public final class PagedRange {
      * the range. Blocking I/O.
      */
     public List<KeyValue> next(long maxBytes) {
-        return validated(txn.keyValueReader().getAll(select(Long.MAX_VALUE, maxBytes)));
+        return next(Long.MAX_VALUE, maxBytes);
     }
 
-    /** Like {@link #next}, but returns at most {@code maxKeyValues}, as the protobuf field with this number. */
-    public EncodedPage nextEncoded(int field, long maxKeyValues, long maxBytes) {
-        var page = select(maxKeyValues, maxBytes);
-        return new EncodedPage(page.size(), validated(txn.keyValueReader().getEncoded(page, field)));
+    /** Like {@link #next(long)}, but all pages together have at most {@code limit} key-values. */
+    public List<KeyValue> next(long limit, long maxBytes) {
+        return txn.fetch(select(limit, maxBytes));
     }
 
-    private <T> T validated(@Nullable T page) {
-        txn.validate();
-        if (page == null) throw MvccStore.missingRecord(revision.main());
-        return page;
+    /** Like {@link #next(long, long)}, but returns the page as the repeated protobuf field with this number. */
+    public byte[] nextEncoded(int field, long limit, long maxBytes) {
+        return txn.validated(txn.store.records.getEncoded(select(limit, maxBytes), field));
     }
 
-    private RangeSelection select(long maxRecords, long maxBytes) {
+    /** Starts again at the first page. */
+    public void rewind() {
+        lastKey = null;
+        returned = 0;
+        finished = false;
+    }
+
+    private RangeSelection select(long limit, long maxBytes) {
         var page = new RangeSelection();
-        if (finished) return page;
-        long bytes = 0;
-        var index = txn.index();
-        var keys = cursor(
-                index.slice(lastKey == null ? range : descending ? range.before(lastKey) : range.after(lastKey)));
+        if (finished || returned >= limit) return page;
         finished = true;
+        if (range.isSingle()) {
+            var history = txn.store.index.get(range.key().toByteArray());
+            if (history != null) addIfLive(history, page);
+            return page;
+        }
+        var keys = cursor(lastKey == null ? range : descending ? range.before(lastKey) : range.after(lastKey));
         while (keys.next()) {
-            var history = keys.history();
-            int at = revision.liveIn(history);
-            if (at < 0) continue;
-            page.add(history, at);
-            bytes += history.recordBytes(at);
-            if (page.size() >= maxRecords || bytes >= maxBytes) {
+            if (addIfLive(keys.history(), page) && (returned == limit || page.bytes() >= maxBytes)) {
                 lastKey = ByteString.copyFrom(keys.key());
-                finished = lastKey.equals(range.key()) && (descending || range.isSingle());
+                finished = descending && lastKey.equals(range.key());
                 break;
             }
         }
         return page;
     }
 
-    private KeySlice.Cursor cursor(KeySlice slice) {
+    private boolean addIfLive(KeyHistory history, RangeSelection page) {
+        int at = revision.liveIn(history);
+        if (at < 0) return false;
+        page.add(history, at);
+        returned++;
+        return true;
+    }
+
+    private KeySlice.Cursor cursor(KeyRange keys) {
+        var slice = txn.store.index.slice(keys);
         return descending ? slice.descending() : slice.ascending();
     }
 }

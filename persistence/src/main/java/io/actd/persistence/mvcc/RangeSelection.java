@@ -8,6 +8,7 @@ final class RangeSelection {
     private int[] subs = new int[1];
     private int[] lengths = new int[1];
     private int size;
+    private long bytes;
 
     /** Adds the change at this position of a key's history. */
     void add(KeyHistory history, int at) {
@@ -24,6 +25,12 @@ final class RangeSelection {
         subs[size] = sub;
         lengths[size] = recordBytes;
         size++;
+        bytes += recordBytes;
+    }
+
+    /** Returns the length of all records. */
+    long bytes() {
+        return bytes;
     }
 
     int recordBytes(int at) {

@@ -2,7 +2,7 @@ package io.actd.persistence.mvcc;
 
 import java.io.Serial;
 
-/** Thrown if a compaction may have deleted records that a long-running read still needs. */
+/** Thrown if a compaction may have deleted records that a read still needs. */
 public final class ReadCompactedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -1,26 +1,33 @@
 package io.actd.persistence.mvcc;
 
-import io.actd.persistence.mvcc.OpenReads.OpenRead;
+import com.google.protobuf.ByteString;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction for long-running reads. While it is open and in use, compactions retain the revisions that it needs for
- * up to a minute. After that its reads throw {@link ReadCompactedException}.
+ * Reads at one revision or later ones. Each read is validated afterwards, and throws {@link ReadCompactedException} if
+ * a compaction may have removed a part of its result. Thread-safe.
  *
- * <p>Not thread-safe, except for {@link #close}.
+ * @see MvccStore#read
+ * @see MvccStore#optimisticRead
  */
 public final class ReadTxn implements AutoCloseable {
-    private final KeyIndex index;
-    private final KeyValueReader keyValueReader;
-    private final OpenReads reads;
-    private final OpenRead read;
-    private final long oldestRevision;
+    final MvccStore store;
+    final long oldestRevision;
+    /** Whether compactions wait for this transaction. Cleared before one of them deletes anything. */
+    private volatile boolean pinned;
 
-    ReadTxn(KeyIndex index, KeyValueReader keyValueReader, OpenReads reads, long oldestRevision) {
-        this.index = index;
-        this.keyValueReader = keyValueReader;
-        this.reads = reads;
-        this.read = reads.register(oldestRevision);
+    ReadTxn(MvccStore store, long oldestRevision) {
+        this.store = store;
         this.oldestRevision = oldestRevision;
+    }
+
+    /** Makes compactions wait for this transaction, unless one has passed its revision already. */
+    void pin() {
+        pinned = true;
+        store.openReads.register(this);
+        if (isCompacted()) close();
     }
 
     /**
@@ -33,22 +40,36 @@ public final class ReadTxn implements AutoCloseable {
         return new PagedRange(this, range, revision, descending);
     }
 
-    KeyIndex index() {
-        return index;
+    /** Returns a key-value at the oldest revision, or null if the key is absent. Blocking I/O. */
+    @Nullable
+    KeyValue get(ByteString key) {
+        var page = range(KeyRange.of(key, ByteString.EMPTY), ReadRevision.of(oldestRevision), false)
+                .next(1);
+        return page.isEmpty() ? null : page.getFirst();
     }
 
-    KeyValueReader keyValueReader() {
-        return keyValueReader;
+    /** Returns the selected key-values in order. Blocking I/O. */
+    List<KeyValue> fetch(RangeSelection selection) {
+        return validated(store.records.getAll(selection));
     }
 
-    /** Called after each read: throws {@link ReadCompactedException} if a compaction may have removed a part of its result. */
-    void validate() {
-        reads.touch(read);
-        if (read.isInvalidated()) throw new ReadCompactedException(oldestRevision);
+    /** Returns the result of a read if it is valid. Null stands for a missing record, which only a compaction can explain. */
+    <T> T validated(@Nullable T result) {
+        if (pinned) store.openReads.touch(this);
+        else if (isCompacted()) throw new ReadCompactedException(oldestRevision);
+        if (result != null) return result;
+        throw new IllegalStateException("the index refers to a missing record, read at revision " + oldestRevision);
     }
 
+    private boolean isCompacted() {
+        return oldestRevision < store.compactedRevision();
+    }
+
+    /** Lets compactions proceed. Later reads are optimistic. */
     @Override
     public void close() {
-        reads.unregister(read);
+        if (!pinned) return;
+        pinned = false;
+        store.openReads.unregister(this);
     }
 }

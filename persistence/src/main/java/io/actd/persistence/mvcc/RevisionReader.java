@@ -2,12 +2,9 @@ package io.actd.persistence.mvcc;
 
 import com.google.protobuf.CodedOutputStream;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.mvcc.OpenReads.OpenRead;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,34 +37,23 @@ public final class RevisionReader implements AutoCloseable {
      */
     public record Page(List<Change> changes, int nextSub) {}
 
-    record Source(
-            BufferedBackend backend,
-            KeyIndex index,
-            KeyValueReader keyValueReader,
-            OpenReads openReads,
-            LongSupplier compactedRevision) {}
-
     /** Sub revisions, both inclusive. */
     private record Span(int first, int last) {}
 
-    private final Source source;
+    private final MvccStore source;
     private final long revision;
     private final KeyRange range;
     private final boolean withPrevious;
-    private final long oldestRevision;
-    private final OpenRead read;
-    private final boolean openedBeforeCompaction;
+    private final ReadTxn txn;
     private volatile @Nullable Span span;
-    private volatile boolean closed;
 
-    RevisionReader(Source source, long revision, KeyRange range, boolean withPrevious) {
+    RevisionReader(MvccStore source, long revision, KeyRange range, boolean withPrevious) {
         this.source = source;
         this.revision = revision;
         this.range = range;
         this.withPrevious = withPrevious;
-        this.oldestRevision = withPrevious ? revision - 1 : revision;
-        this.read = source.openReads().register(oldestRevision);
-        this.openedBeforeCompaction = !isCompacted();
+        this.txn = source.optimisticRead(withPrevious ? revision - 1 : revision);
+        txn.pin();
     }
 
     /**
@@ -75,10 +61,7 @@ public final class RevisionReader implements AutoCloseable {
      * previous value.
      */
     public Page read(int fromSub, long maxBytes) {
-        source.openReads().touch(read);
-        var page = scan(fromSub, maxBytes);
-        validate();
-        return page;
+        return txn.validated(scan(fromSub, maxBytes));
     }
 
     private Page scan(int fromSub, long maxBytes) {
@@ -87,8 +70,8 @@ public final class RevisionReader implements AutoCloseable {
         var changes = new ArrayList<Change>();
         if (first > subs.last()) return new Page(changes, END);
         long bytes = 0;
-        try (var records = source.backend()
-                .scan(Bucket.KEY, RevisionKeys.put(revision, first), RevisionKeys.put(revision, subs.last() + 1))) {
+        try (var records = source.backend.scan(
+                Bucket.KEY, RevisionKeys.put(revision, first), RevisionKeys.put(revision, subs.last() + 1))) {
             for (int seen = 0; records.next(); seen++) {
                 int sub = RevisionKeys.sub(records.key());
                 if (seen == MAX_PAGE_RECORDS) return new Page(changes, sub);
@@ -115,8 +98,8 @@ public final class RevisionReader implements AutoCloseable {
     }
 
     private boolean hasManyRecords() {
-        try (var records = source.backend()
-                .scan(Bucket.KEY, RevisionKeys.put(revision, MAX_PAGE_RECORDS), RevisionKeys.start(revision + 1))) {
+        try (var records = source.backend.scan(
+                Bucket.KEY, RevisionKeys.put(revision, MAX_PAGE_RECORDS), RevisionKeys.start(revision + 1))) {
             return records.next();
         }
     }
@@ -124,7 +107,7 @@ public final class RevisionReader implements AutoCloseable {
     private Span spanInIndex() {
         int first = END;
         int last = -1;
-        for (var keys = source.index().slice(range).ascending(); keys.next(); ) {
+        for (var keys = source.index.slice(range).ascending(); keys.next(); ) {
             var history = keys.history();
             for (int at = history.find(revision); at >= 0 && history.main(at) == revision; at--) {
                 first = Math.min(first, history.sub(at));
@@ -132,7 +115,7 @@ public final class RevisionReader implements AutoCloseable {
             }
         }
         // A compaction at exactly this revision keeps its tombstone records, but removes them from the index.
-        return source.compactedRevision().getAsLong() >= revision ? new Span(0, END - 1) : new Span(first, last);
+        return source.compactedRevision() >= revision ? new Span(0, END - 1) : new Span(first, last);
     }
 
     /** Returns the events of these changes, with {@code prev_kv} if the reader was opened for that. */
@@ -142,10 +125,7 @@ public final class RevisionReader implements AutoCloseable {
             var previous = previous(change.event());
             if (previous != null) selection.add(previous.main(), previous.sub(), previous.bytes());
         }
-        var keyValues = source.keyValueReader().getAll(selection);
-        validate();
-        if (keyValues == null) throw MvccStore.missingRecord(oldestRevision);
-        var previous = keyValues.iterator();
+        var previous = txn.fetch(selection).iterator();
         var events = new ArrayList<Event>(changes.size());
         for (var change : changes) {
             var event = change.event();
@@ -168,24 +148,14 @@ public final class RevisionReader implements AutoCloseable {
 
     private @Nullable RecordRef previous(Event event) {
         if (!withPrevious || event.getKv().getCreateRevision() == revision) return null;
-        var history = source.index().get(event.getKv().getKey().toByteArray());
+        var history = source.index.get(event.getKv().getKey().toByteArray());
         int at = history == null ? -1 : history.find(revision - 1);
         if (history == null || at < 0 || history.isTombstone(at)) return null;
         return new RecordRef(history.main(at), history.sub(at), history.recordBytes(at));
     }
 
-    private boolean isCompacted() {
-        return source.compactedRevision().getAsLong() > oldestRevision;
-    }
-
-    private void validate() {
-        boolean compactionWaits = openedBeforeCompaction && !closed && !read.isInvalidated();
-        if (!compactionWaits && isCompacted()) throw new ReadCompactedException(revision);
-    }
-
     @Override
     public void close() {
-        closed = true;
-        source.openReads().unregister(read);
+        txn.close();
     }
 }

@@ -1,53 +1,166 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write transaction. All its changes share one main revision (spec R-2), and are invisible to readers until
- * {@link #commit}. Apart from the key index, its memory does not depend on the number of changes.
+ * A write transaction. All its changes share one main revision (spec R-2). They go straight to the index and the write
+ * buffer, above the published revision, so readers ignore them until {@link #commit}. Apart from the key index, its
+ * memory does not depend on the number of changes.
  */
-public interface WriteTxn {
-    /** Returns the store's revision before this write. */
-    long beginRevision();
+public final class WriteTxn {
+    /** The heap of a buffered record or an event, excluding its key and value. */
+    private static final long CHANGE_OVERHEAD_BYTES = 150;
+    /**
+     * Above this size, the events are dropped. It is larger than any write within the default request limit that stores
+     * only its own payload.
+     */
+    private static final long MAX_EVENT_BYTES = 2 << 20;
+    /** Above this size, the records are spilled from the write buffer to the backend. */
+    private static final long MAX_BUFFERED_BYTES = 2 << 20;
+
+    private final MvccStore store;
+    private final @Nullable SizeListener sizeListener;
+    private final long beginRevision;
+    private final long main;
+    private List<Event> events = new ArrayList<>(2);
+    private int nextSub;
+    private int ranges;
+    private int puts;
+    private int deletes;
+    private long putBytes;
+    private long addedKeys;
+    private long addedBytes;
+    private long bufferedBytes;
+    private boolean committed;
+
+    WriteTxn(MvccStore store) {
+        this.store = store;
+        this.sizeListener = store.sizeListener();
+        this.beginRevision = store.revision();
+        this.main = beginRevision + 1;
+    }
 
     /** Returns true once anything was changed (spec R-8). */
-    boolean hasChanges();
+    public boolean hasChanges() {
+        return nextSub > 0;
+    }
+
+    // The revision that includes this write's changes, which are the only ones at `main`.
+    private long ownRevision() {
+        return hasChanges() ? main : beginRevision;
+    }
 
     /** Returns the current key-value, including this write's changes, or null if the key is absent. */
-    @Nullable
-    KeyValue get(ByteString key);
+    public @Nullable KeyValue get(ByteString key) {
+        ranges++;
+        return store.optimisticRead(main).get(key);
+    }
 
     /**
      * Returns the point after the changes so far, at which a {@link ReadTxn} can read once this write is committed
      * (spec TX-9).
      */
-    ReadRevision position();
+    public ReadRevision position() {
+        return hasChanges() ? new ReadRevision(main, nextSub) : ReadRevision.of(beginRevision);
+    }
 
     /** Adds ranges that are read for this write elsewhere to its {@link OperationCounters}. */
-    void countRanges(int count);
+    public void countRanges(int count) {
+        ranges += count;
+    }
 
     /** Puts a key and returns the new key-value. */
-    KeyValue put(ByteString key, ByteString value, long lease);
+    public KeyValue put(ByteString key, ByteString value, long lease) {
+        checkOpen();
+        puts++;
+        putBytes += (long) key.size() + value.size();
+        var indexKey = key.toByteArray();
+        int sub = nextSub++;
+        int liveBytes = key.size() + value.size();
+        if (sizeListener != null) sizeListener.onChange(key, store.liveSize(key), LiveSize.ofKey(liveBytes));
+        var history =
+                store.index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes);
+        if (history.version() == 1) addedKeys++;
+        var kv = KeyValue.newBuilder()
+                .setKey(key)
+                .setCreateRevision(history.createRevision())
+                .setModRevision(main)
+                .setVersion(history.version())
+                .setValue(value)
+                .setLease(lease)
+                .build();
+        var record = kv.toByteArray();
+        store.cache.put(main, sub, record);
+        add(RevisionKeys.put(main, sub), record, Event.EventType.PUT, kv);
+        return kv;
+    }
 
-    /** Deletes the keys of the range in ascending order, passes each to {@code deleted}, and returns their number (spec D-1). */
-    long delete(KeyRange range, Consumer<ByteString> deleted);
+    private void add(byte[] recordKey, byte[] record, Event.EventType type, KeyValue kv) {
+        if (bufferedBytes > MAX_BUFFERED_BYTES) {
+            store.backend.spill();
+            bufferedBytes = 0;
+        }
+        store.backend.put(Bucket.KEY, recordKey, record);
+        addedBytes += (long) recordKey.length + record.length;
+        bufferedBytes += record.length + CHANGE_OVERHEAD_BYTES;
+        if (addedBytes + nextSub * CHANGE_OVERHEAD_BYTES > MAX_EVENT_BYTES) events = List.of();
+        else events.add(Event.newBuilder().setType(type).setKv(kv).build());
+    }
 
     /** Deletes the keys of the range and returns their number. */
-    default long delete(KeyRange range) {
+    public long delete(KeyRange range) {
         return delete(range, key -> {});
+    }
+
+    /** Deletes the keys of the range in ascending order, passes each to {@code deleted}, and returns their number (spec D-1). */
+    public long delete(KeyRange range, Consumer<ByteString> deleted) {
+        checkOpen();
+        deletes++;
+        int before = nextSub;
+        for (var keys = store.index.slice(range).ascending(); keys.next(); ) {
+            if (!keys.history().isLive()) continue;
+            var indexKey = keys.key();
+            var key = ByteString.copyFrom(indexKey);
+            int sub = nextSub++;
+            if (sizeListener != null) sizeListener.onChange(key, LiveSize.of(keys.history()), LiveSize.ZERO);
+            store.index.delete(indexKey, main, sub);
+            addedKeys--;
+            add(
+                    RevisionKeys.tombstone(main, sub),
+                    KeyValueDecoder.tombstone(indexKey),
+                    Event.EventType.DELETE,
+                    KeyValueDecoder.deleted(key, main));
+            deleted.accept(key);
+        }
+        return (long) nextSub - before;
     }
 
     /**
      * Returns the changes so far, in sub revision order. Empty if they exceed about 2 MiB, in which case they must be
      * read from the history.
      */
-    List<Event> events();
+    public List<Event> events() {
+        return events;
+    }
 
     /** Publishes the changes and returns the store's revision, which is incremented only if anything changed. */
-    long commit();
+    public long commit() {
+        checkOpen();
+        committed = true;
+        store.operations().recordTxn(ranges, puts, deletes, putBytes);
+        if (sizeListener != null) sizeListener.onCommit();
+        store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
+        return ownRevision();
+    }
+
+    private void checkOpen() {
+        if (committed) throw new IllegalStateException("the write is already committed");
+    }
 }

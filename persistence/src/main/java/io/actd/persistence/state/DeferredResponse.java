@@ -6,9 +6,17 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.ResponseOp;
+import io.actd.protocol.api.TxnResponse;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +58,7 @@ public final class DeferredResponse {
                 singleKey = true;
                 continue;
             }
-            left -= store.readCost(read.range(), read.revision(), RangeAssembler.fetchLimit(read.request()), left)
+            left -= store.readCost(read.range(), read.revision(), RangeScan.fetchLimit(read.request()), left)
                     .bytes();
             if (left < 0) return false;
         }
@@ -89,35 +97,90 @@ public final class DeferredResponse {
     }
 
     /**
+     * Returns the response to a valid Range, at the store's current revision unless the request names one. Reads no
+     * key-values.
+     *
+     * @throws RequestException if the requested revision is compacted or in the future
+     */
+    public static DeferredResponse ofRange(MvccStore store, RangeRequest request, ResponseHeaders headers) {
+        store.operations().recordRead(1);
+        var error = store.checkRevision(request.getRevision());
+        if (error != null) throw new RequestException(error);
+        long revision = store.revision();
+        var skeleton = RangeResponse.newBuilder().setHeader(headers.at(revision));
+        return new DeferredResponse(
+                store, skeleton.build(), Collections.singletonList(Read.of(request, ReadRevision.of(revision))));
+    }
+
+    /**
      * Protects the revisions of the response from compaction and returns its reader, which must be closed. Reads
      * nothing yet. For a write, call it before the next entry is applied, which may be a compaction.
      *
      * @param memory the share from which the reader acquires its memory
-     * @throws io.actd.protocol.RequestException if the share is exhausted
+     * @throws RequestException if the share is exhausted
      * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has been accepted above one of its
      *     revisions
      */
     public ResponseReader open(MemoryBudgets.Share memory) {
+        return new ResponseReader(this, store.read(oldestRevision()), memory);
+    }
+
+    private long oldestRevision() {
         long oldest = Long.MAX_VALUE;
         for (var read : reads) {
             if (read != null) oldest = Math.min(oldest, read.revision().complete());
         }
-        return new ResponseReader(store, oldest, skeleton, reads, memory);
+        return oldest;
+    }
+
+    Message skeleton() {
+        return skeleton;
     }
 
     List<@Nullable Read> reads() {
         return reads;
     }
 
-    /** Returns whether the response is small enough for {@link #readAll}. */
+    /** Returns whether the response is small enough for {@link #readAll()}. */
     public boolean isSmall() {
         return isSmall(store, reads);
     }
 
-    /** Reads the whole response into memory without a limit, so it must be known to be small. Blocking I/O. */
+    /**
+     * Reads the whole response into memory without a limit, so it must be known to be small. Blocking I/O.
+     *
+     * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has passed one of its revisions; a new
+     *     attempt at the request reads at a newer revision, or reports the compaction
+     */
     public Message readAll() {
-        try (var reader = open(MemoryBudgets.unlimited())) {
-            return reader.readAll();
+        return readAll(store.optimisticRead(oldestRevision()));
+    }
+
+    Message readAll(ReadTxn txn) {
+        return complete(skeleton, reads.iterator(), txn);
+    }
+
+    private static Message complete(Message response, Iterator<@Nullable Read> reads, ReadTxn txn) {
+        if (response instanceof TxnResponse nested) {
+            var whole = nested.toBuilder().clearResponses();
+            for (var op : nested.getResponsesList()) {
+                var field = ResponseOp.getDescriptor()
+                        .findFieldByNumber(op.getResponseCase().getNumber());
+                var inner = complete((Message) op.getField(field), reads, txn);
+                whole.addResponses(ResponseOp.newBuilder().setField(field, inner));
+            }
+            return whole.build();
         }
+        var read = reads.next();
+        if (read == null) return response;
+        var scan = new RangeScan(txn, read, bytes -> {});
+        var kvs = scan.readAll();
+        if (response instanceof RangeResponse range)
+            return scan.summarize(range.toBuilder().addAllKvs(kvs)).build();
+        if (kvs.isEmpty()) return response;
+        return response instanceof PutResponse put
+                ? put.toBuilder().setPrevKv(kvs.getFirst()).build()
+                : ((DeleteRangeResponse) response)
+                        .toBuilder().addAllPrevKvs(kvs).build();
     }
 }

@@ -145,7 +145,7 @@ final class LeasePage {
                 // A copy, because a substring would retain the whole value.
                 .setValue(ByteString.copyFrom(value.substring(0, Math.min(value.size(), MAX_VALUE_BYTES))
                         .toByteArray()))
-                .setWaiters(Math.max(0, store.range(queue, 0, -1).count() - 1))
+                .setWaiters(Math.max(0, store.count(queue) - 1))
                 .build();
     }
 

@@ -1,11 +1,9 @@
 package io.actd.persistence.state;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadTxn;
 import io.actd.persistence.state.DeferredResponse.Read;
 import io.actd.protocol.EtcdError;
@@ -16,7 +14,6 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnResponse;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -41,8 +38,6 @@ public final class ResponseReader implements AutoCloseable {
     private static final int RETAINED_CHUNKS = 3;
     /** Heap for one operation of the request, of the response, and of this reader. */
     private static final int OPERATION_BYTES = 600;
-    /** Twice the depth of a txn, which {@code --max-txn-ops} limits. */
-    private static final int RECURSION_LIMIT = 1000;
 
     private sealed interface Segment {}
 
@@ -53,26 +48,19 @@ public final class ResponseReader implements AutoCloseable {
     /** The elements of a {@code KeyValue} field. */
     private record KeyValues(int field, RangeScan scan) implements Segment {}
 
-    private final Message skeleton;
-    private final List<@Nullable Read> reads;
+    private final DeferredResponse deferred;
     private final MemoryBudgets.Reservation memory;
     private final ReadTxn txn;
     private final ArrayDeque<Segment> remaining = new ArrayDeque<>();
-    private long sizeBytes = -1;
     private int maxRecordBytes;
 
-    ResponseReader(
-            MvccStore store,
-            long oldestRevision,
-            Message skeleton,
-            List<@Nullable Read> reads,
-            MemoryBudgets.Share share) {
-        this.skeleton = skeleton;
-        this.reads = reads;
+    /** Takes ownership of the transaction. */
+    ResponseReader(DeferredResponse deferred, ReadTxn txn, MemoryBudgets.Share share) {
+        this.deferred = deferred;
+        this.txn = txn;
         this.memory = share.reserve();
-        this.txn = store.read(oldestRevision);
         long requestBytes = 0;
-        for (var read : reads)
+        for (var read : deferred.reads())
             requestBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
         if (!memory.tryResize(requestBytes)) {
             txn.close();
@@ -82,20 +70,12 @@ public final class ResponseReader implements AutoCloseable {
 
     /** Returns the response without its key-values, counts and {@code more} flags. */
     public Message skeleton() {
-        return skeleton;
+        return deferred.skeleton();
     }
 
     /** Reads the whole response into memory, so it should be {@link DeferredResponse#isSmall small}. */
     public Message readAll() {
-        measure();
-        var bytes = nextChunk(Long.MAX_VALUE);
-        var in = CodedInputStream.newInstance(bytes);
-        in.setRecursionLimit(RECURSION_LIMIT);
-        try {
-            return skeleton.getParserForType().parseFrom(in);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return deferred.readAll(txn);
     }
 
     /**
@@ -103,11 +83,16 @@ public final class ResponseReader implements AutoCloseable {
      * over the key-values of the ranges that are filtered, sorted or {@code keys_only}.
      */
     public long prepare() {
-        measure();
-        long chunkBytes = Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes);
-        if (!memory.tryResize(memory.bytes() + RETAINED_CHUNKS * chunkBytes))
-            throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
+        if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
+        var segments = new ArrayList<Segment>();
+        long sizeBytes = add(skeleton(), deferred.reads().iterator(), segments);
+        remaining.addAll(segments);
+        reserve(RETAINED_CHUNKS * Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes));
         return sizeBytes;
+    }
+
+    private void reserve(long moreBytes) {
+        if (!memory.tryResize(memory.bytes() + moreBytes)) throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
     }
 
     /** Returns the next chunk, which may be empty, or null at the end. Call {@link #prepare} first. */
@@ -116,14 +101,24 @@ public final class ResponseReader implements AutoCloseable {
     }
 
     byte @Nullable [] next(long maxBytes) {
-        return remaining.isEmpty() ? null : nextChunk(maxBytes);
-    }
-
-    private void measure() {
-        if (sizeBytes >= 0) throw new IllegalStateException("the response is being read already");
-        var segments = new ArrayList<Segment>();
-        sizeBytes = add(skeleton, reads.iterator(), segments);
-        remaining.addAll(segments);
+        if (remaining.isEmpty()) return null;
+        var pieces = new ArrayList<byte[]>();
+        int length = 0;
+        while (length < maxBytes && !remaining.isEmpty()) {
+            pieces.add(
+                    switch (remaining.element()) {
+                        case Encoded(var bytes) -> bytes;
+                        case KeyValues(int field, var scan) -> scan.nextEncoded(field, maxBytes - length);
+                    });
+            length += pieces.getLast().length;
+            // A full page ends the chunk, even if a filter has dropped all of it.
+            if (remaining.element() instanceof KeyValues range && range.scan.hasUnsent()) break;
+            remaining.remove();
+        }
+        if (pieces.size() == 1) return pieces.getFirst();
+        return encode(length, out -> {
+            for (var piece : pieces) out.writeRawBytes(piece);
+        });
     }
 
     /** Appends the segments of a message in the order of its field numbers, and returns their length. */
@@ -132,18 +127,14 @@ public final class ResponseReader implements AutoCloseable {
         long bytes = addEncoded(response, segments);
         var read = reads.next();
         if (read == null) return bytes;
-        var scan = new RangeScan(txn, read, memory);
-        maxRecordBytes = Math.max(maxRecordBytes, scan.maxRecordBytes());
-        segments.add(new KeyValues(keyValuesField(response), scan));
-        bytes += scan.fieldBytes();
-        if (!(response instanceof RangeResponse)) return bytes;
-        return bytes
-                + addEncoded(
-                        RangeResponse.newBuilder()
-                                .setMore(scan.more())
-                                .setCount(scan.count())
-                                .build(),
-                        segments);
+        var scan = new RangeScan(txn, read, this::reserve);
+        var size = scan.measure();
+        maxRecordBytes = Math.max(maxRecordBytes, size.maxRecordBytes());
+        if (size.fieldBytes() > 0) segments.add(new KeyValues(keyValuesField(response), scan));
+        if (response instanceof RangeResponse)
+            bytes += addEncoded(scan.summarize(RangeResponse.newBuilder()).build(), segments);
+        scan.rewind(size);
+        return bytes + size.fieldBytes();
     }
 
     private static int keyValuesField(Message response) {
@@ -183,30 +174,6 @@ public final class ResponseReader implements AutoCloseable {
     private static long addEncoded(Message fields, List<Segment> segments) {
         segments.add(new Encoded(fields.toByteArray()));
         return fields.getSerializedSize();
-    }
-
-    private byte[] nextChunk(long maxBytes) {
-        var pieces = new ArrayList<byte[]>();
-        // Counts stored bytes, so that a chunk also ends if a filter drops everything that is read.
-        for (long read = 0; read < maxBytes && !remaining.isEmpty(); ) {
-            switch (remaining.peek()) {
-                case Encoded(var bytes) -> {
-                    pieces.add(bytes);
-                    read += bytes.length;
-                    remaining.remove();
-                }
-                case KeyValues(int field, var scan) -> {
-                    var page = scan.next(field, Math.min(CHUNK_BYTES, maxBytes - read));
-                    pieces.add(page.bytes());
-                    read += page.storedBytes();
-                    if (scan.isFinished()) remaining.remove();
-                }
-            }
-        }
-        if (pieces.size() == 1) return pieces.getFirst();
-        return encode(pieces.stream().mapToInt(piece -> piece.length).sum(), out -> {
-            for (var piece : pieces) out.writeRawBytes(piece);
-        });
     }
 
     interface Encoder {

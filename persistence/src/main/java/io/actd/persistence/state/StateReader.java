@@ -3,7 +3,6 @@ package io.actd.persistence.state;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.mvcc.ReadRevision;
@@ -12,7 +11,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.LeaseListRequest;
@@ -96,7 +94,8 @@ public final class StateReader {
 
     /** Serves a Range from the current state (spec store.md). */
     public Outcome range(RangeRequest request) {
-        return current.serve(state -> range(state.store, request));
+        return serve(state -> Outcome.success(
+                DeferredResponse.ofRange(state.store, request, headers).readAll()));
     }
 
     /**
@@ -131,7 +130,8 @@ public final class StateReader {
      * @throws RequestException if the revision is not available, or the share is exhausted
      */
     public ResponseReader openRange(RangeRequest request, MemoryBudgets.Share memory) {
-        return retryIfCompacted(state -> deferredRange(state.store, request).open(memory));
+        return retryIfCompacted(
+                state -> DeferredResponse.ofRange(state.store, request, headers).open(memory));
     }
 
     /** Like {@link #openRange}, for a read-only Txn. Evaluates its compares, which is blocking I/O. */
@@ -174,30 +174,5 @@ public final class StateReader {
                 // try again
             }
         }
-    }
-
-    private Outcome range(MvccStore store, RangeRequest request) {
-        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        var result = store.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
-        if (result.error() != null) return Outcome.failure(result.error());
-        return Outcome.success(RangeAssembler.assemble(request, result)
-                .setHeader(headers.at(result.storeRevision()))
-                .build());
-    }
-
-    /**
-     * Like {@link #range(RangeRequest)}, but reads no key-values yet. Throws {@link RequestException} if the revision is not
-     * available.
-     */
-    private DeferredResponse deferredRange(MvccStore store, RangeRequest request) {
-        long revision = store.revision();
-        var error = store.checkRevision(request.getRevision());
-        if (error != null) throw new RequestException(error);
-        store.operations().recordRead(1);
-        var reads = new DeferredResponse.Builder();
-        reads.add(Read.of(request, ReadRevision.of(revision)));
-        long header = Math.max(revision, request.getRevision());
-        return reads.build(
-                store, RangeResponse.newBuilder().setHeader(headers.at(header)).build());
     }
 }

@@ -51,8 +51,7 @@ final class UndoPlan {
                     "unchanged_since must be the revision of a dry run, and not before to_revision");
         }
         if (to < store.compactedRevision()) return new Outcome.Failure(EtcdError.COMPACTED, "");
-        long keys = store.range(KeyRange.of(request.getKey(), request.getRangeEnd()), 0, -1)
-                .count();
+        long keys = store.count(KeyRange.of(request.getKey(), request.getRangeEnd()));
         if (keys > MAX_RANGE_KEYS) {
             return new Outcome.Failure(
                     EtcdError.UNDO_TOO_LARGE,

@@ -98,12 +98,12 @@ final class ConcurrentReadsTest {
     private @Nullable Void read(MvccStore store, Random random) {
         long lastSeen = 0;
         while (!done.get()) {
-            var newest = store.range(ALL, 0, 0);
+            var newest = RangeResult.read(store, ALL, 0, 0);
             assertTrue(newest.storeRevision() >= lastSeen);
             lastSeen = newest.storeRevision();
             assertOneRevision(newest, lastSeen);
             long at = Math.max(1, lastSeen - random.nextInt(60));
-            var older = store.range(ALL, at, 0);
+            var older = RangeResult.read(store, ALL, at, 0);
             if (older.error() == null) {
                 assertOneRevision(older, at);
             } else {

@@ -83,7 +83,7 @@ final class InterruptedCompactionTest {
     private static void assertSameReads(RecoverableStore expected, RecoverableStore member) {
         var all = KeyRange.of(ByteString.copyFrom(new byte[] {0}), ByteString.copyFrom(new byte[] {0}));
         for (long at = COMPACT_AT; at <= WRITES + 1; at++) {
-            assertEquals(expected.store.range(all, at, 0), member.store.range(all, at, 0));
+            assertEquals(RangeResult.read(expected.store, all, at, 0), RangeResult.read(member.store, all, at, 0));
         }
         assertEquals(
                 expected.store.history(COMPACT_AT, WRITES + 1, key -> true, 1000, 100_000),

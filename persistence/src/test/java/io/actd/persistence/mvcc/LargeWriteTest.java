@@ -76,7 +76,7 @@ final class LargeWriteTest {
         int hash = store.hashKv(0).hash();
         assertEquals(
                 1,
-                store.range(KeyRange.of(ByteString.copyFromUtf8("other"), ByteString.EMPTY), 0, 0)
+                RangeResult.read(store, KeyRange.of(ByteString.copyFromUtf8("other"), ByteString.EMPTY), 0, 0)
                         .kvs()
                         .size());
         flush();

@@ -147,8 +147,10 @@ final class MvccStoreModelTest {
             assertEquals(model.at(model.revision).size(), store.keyCount());
             var range = range();
             long at = model.revision + 2 - random.nextInt(40);
+            assertEquals(model.range(range, model.revision).size(), store.count(range));
+            assertEquals(model.at(model.revision).get(range.key()), store.get(range.key()));
             long limit = random.nextLong(5) - 1;
-            var result = store.range(range, at, limit);
+            var result = RangeResult.read(store, range, at, limit);
             assertEquals(model.revision, result.storeRevision());
             if (at > model.revision) {
                 assertEquals(EtcdError.FUTURE_REVISION, result.error());

@@ -100,15 +100,14 @@ final class MvccStoreTest {
         // D10
         put("a", "1");
         delete("a");
-        assertEquals(0, member.store.range(single("a"), 0, 0).count());
+        assertEquals(0, RangeResult.read(member.store, single("a"), 0, 0).count());
         member.beginFlush();
-        assertEquals(0, member.store.range(single("a"), 0, 0).count());
+        assertEquals(0, RangeResult.read(member.store, single("a"), 0, 0).count());
         member.endFlush();
-        assertEquals(0, member.store.range(single("a"), 0, 0).count());
+        assertEquals(0, RangeResult.read(member.store, single("a"), 0, 0).count());
         assertEquals(
                 "1",
-                member.store
-                        .range(single("a"), 2, 0)
+                RangeResult.read(member.store, single("a"), 2, 0)
                         .kvs()
                         .getFirst()
                         .getValue()
@@ -176,14 +175,14 @@ final class MvccStoreTest {
         var between = txn.position();
         assertEquals(2, txn.delete(all()));
         assertNull(txn.get(key("a")));
-        assertEquals(List.of("a"), keys(member.store.range(all(), 0, 0)));
+        assertEquals(List.of("a"), keys(RangeResult.read(member.store, all(), 0, 0)));
         assertEquals(3, txn.events().size());
         assertEquals(3, txn.commit());
         try (var read = member.store.read(2)) { // spec TX-9
             assertEquals(1, read.range(all(), before, false).count());
             assertEquals(2, read.range(all(), between, false).count());
         }
-        assertEquals(0, member.store.range(all(), 0, 0).count());
+        assertEquals(0, RangeResult.read(member.store, all(), 0, 0).count());
         assertEquals(0, member.store.keyCount());
     }
 
@@ -221,7 +220,12 @@ final class MvccStoreTest {
         member.crash();
         assertEquals(Map.of(key("a"), 7L), member.leasedKeys);
         assertEquals(2, member.store.keyCount());
-        assertEquals(2, member.store.range(single("b"), 0, 0).kvs().getFirst().getVersion());
+        assertEquals(
+                2,
+                RangeResult.read(member.store, single("b"), 0, 0)
+                        .kvs()
+                        .getFirst()
+                        .getVersion());
     }
 
     @Test
@@ -232,7 +236,7 @@ final class MvccStoreTest {
         delegate.write(bump, true);
         member.crash();
         assertEquals(1_000_000, member.store.revision());
-        assertEquals(0, member.store.range(all(), 0, 0).count());
+        assertEquals(0, RangeResult.read(member.store, all(), 0, 0).count());
         assertTrue(member.store
                 .history(1, 1_000_000, key -> true, 10, 10)
                 .revisions()
@@ -240,7 +244,7 @@ final class MvccStoreTest {
         put("a", "1");
         compact(1_000_001);
         member.compactAll();
-        assertEquals(List.of("a"), keys(member.store.range(all(), 0, 0)));
+        assertEquals(List.of("a"), keys(RangeResult.read(member.store, all(), 0, 0)));
     }
 
     @Test
@@ -288,10 +292,10 @@ final class MvccStoreTest {
         member.flush();
         member.crash();
         for (int i = 0; i < 20; i++) put("k" + i, "new");
-        var result = member.store.range(all(), 0, 0);
+        var result = RangeResult.read(member.store, all(), 0, 0);
         assertEquals(500, result.count());
         assertEquals(keys(result).stream().sorted().toList(), keys(result));
-        assertEquals(result.kvs(), member.store.range(all(), 0, 0).kvs());
+        assertEquals(result.kvs(), RangeResult.read(member.store, all(), 0, 0).kvs());
     }
 
     private MvccStore.CompactionRun dueRun() {

@@ -68,7 +68,10 @@ final class PagedRangeTest {
             var rest = pages.next(Long.MAX_VALUE);
             assertEquals(9, rest.size());
             for (var kv : rest) assertEquals("old", kv.getValue().toStringUtf8());
-            assertEquals(EtcdError.COMPACTED, store.range(ALL, 5, 0).error(), "new reads are rejected meanwhile");
+            assertEquals(
+                    EtcdError.COMPACTED,
+                    RangeResult.read(store, ALL, 5, 0).error(),
+                    "new reads are rejected meanwhile");
             txn.close();
             assertFalse(run.step(100));
         }
@@ -87,6 +90,17 @@ final class PagedRangeTest {
             assertFalse(run.step(100));
             assertThrows(ReadCompactedException.class, () -> pages.next(1));
         }
+    }
+
+    @Test
+    void optimisticRead_doesNotDelayACompactionAndDetectsIt() {
+        putAll("old");
+        var pages = store.optimisticRead(store.revision()).range(ALL, ReadRevision.of(store.revision()), false);
+        pages.next(1);
+        putAll("new");
+        assertFalse(compactNow().step(100));
+        assertThrows(ReadCompactedException.class, pages::count);
+        assertThrows(ReadCompactedException.class, () -> pages.next(1));
     }
 
     @Test

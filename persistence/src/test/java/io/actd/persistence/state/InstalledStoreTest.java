@@ -9,6 +9,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.RangeResult;
 import io.actd.persistence.snapshot.MemoryBackendFactory;
 import io.actd.persistence.snapshot.SnapshotEncoder;
 import io.actd.persistence.snapshot.StoreDirectories;
@@ -157,7 +158,7 @@ class InstalledStoreTest {
             if (hash.getCompactRevision() == otherHash.getCompactRevision()) assertEquals(hash, otherHash);
             else assertEquals(one.store().compactedRevision(), at);
             var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN_END);
-            assertEquals(one.store().range(all, at, 0), other.store().range(all, at, 0));
+            assertEquals(RangeResult.read(one.store(), all, at, 0), RangeResult.read(other.store(), all, at, 0));
         }
     }
 

@@ -14,6 +14,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.TxnRequest;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,52 @@ class ResponseReaderTest {
                         inChunks(() -> state.reader().openRange(request, memory), 1 + commands.below(60)),
                         request::toString);
                 assertEquals(0, memory.usedBytes());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void anyRange_isTheSameWithoutAStoreAndAsAStream(long seed) {
+        var commands = new RandomCommands(seed);
+        try (var machine = new StateMachineFixture()) {
+            var store = machine.state().store();
+            for (int i = 0; i < 400; i++) {
+                var request = commands.range(store.revision());
+                if (store.checkRevision(request.getRevision()) != null) continue;
+                var plain = RangeRequest.newBuilder()
+                        .setKey(request.getKey())
+                        .setRangeEnd(request.getRangeEnd())
+                        .setRevision(request.getRevision());
+                var all = machine.range(plain);
+                assertEquals(
+                        machine.range(request.toBuilder()),
+                        RangeScan.evaluate(request, all.getKvsList())
+                                .setHeader(all.getHeader())
+                                .build());
+
+                plain.setLimit(request.getLimit())
+                        .setKeysOnly(request.getKeysOnly())
+                        .setCountOnly(request.getCountOnly());
+                var expected = machine.range(plain);
+                var merged = RangeResponse.newBuilder();
+                try (var pages = new RangePages(
+                        () -> store,
+                        StateMachineFixture.HEADERS,
+                        plain.build(),
+                        MemoryBudgets.unlimited(),
+                        commands.below(2000))) {
+                    for (var chunk = pages.next(); chunk != null; chunk = pages.next()) {
+                        merged.mergeFrom(chunk);
+                        machine.apply(commands.next(store.revision()));
+                    }
+                    assertEquals(expected, merged.build(), plain::toString);
+                } catch (RequestException e) {
+                    long revision = plain.getRevision() > 0
+                            ? plain.getRevision()
+                            : all.getHeader().getRevision();
+                    assertEquals(store.checkRevision(revision), e.error());
+                }
             }
         }
     }

@@ -126,6 +126,7 @@ final class StateMachineFixture implements AutoCloseable {
      */
     static Message inChunks(ResponseReader reader, long chunkBytes) {
         try (reader) {
+            var whole = reader.readAll();
             long sizeBytes = reader.prepare();
             var chunks = ByteString.EMPTY;
             for (var chunk = reader.next(chunkBytes); chunk != null; chunk = reader.next(chunkBytes)) {
@@ -134,6 +135,7 @@ final class StateMachineFixture implements AutoCloseable {
             var in = chunks.newCodedInput();
             in.setRecursionLimit(1000);
             var response = reader.skeleton().getParserForType().parseFrom(in);
+            assertEquals(whole, response);
             assertEquals(sizeBytes, chunks.size());
             assertEquals(response.toByteString(), chunks);
             return response;

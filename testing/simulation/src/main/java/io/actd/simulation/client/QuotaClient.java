@@ -100,7 +100,7 @@ public final class QuotaClient {
     private void checkKeys(Host host) {
         var api = host.api();
         if (api == null) return;
-        long keys = api.state().store().range(KeyRange.ofPrefix(PREFIX), 0, -1).count();
+        long keys = api.state().store().count(KeyRange.ofPrefix(PREFIX));
         if (keys > MAX_KEYS)
             onViolation.accept("QUOTA " + host.name() + " has " + keys + " keys, the limit is " + MAX_KEYS);
     }
