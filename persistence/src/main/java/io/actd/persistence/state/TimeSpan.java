@@ -1,6 +1,7 @@
 package io.actd.persistence.state;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -13,18 +14,40 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
     /** Clocks that differ by more than this are not merely skewed: one of them is wrong. */
     private static final long MAX_SKEW_MILLIS = 60_000;
 
+    /** Concurrent writes through members with synchronized clocks enter the log out of order by up to this much. */
+    private static final long MAX_DISORDER_MILLIS = 1_000;
+
     TimeSpan upTo(long lastRevision) {
         return new TimeSpan(firstMillis, lastMillis, lastRevision);
     }
 
     /** Returns the spans without those of clocks that are certainly wrong: in the future, or before the first span. */
     static List<TimeSpan> plausible(List<TimeSpan> spans, long nowMillis) {
-        var kept = new ArrayList<TimeSpan>(spans.size());
-        for (var span : spans) {
-            if (span.lastMillis > nowMillis + MAX_SKEW_MILLIS) continue;
-            if (kept.isEmpty() || span.lastMillis >= kept.getFirst().firstMillis - MAX_SKEW_MILLIS) kept.add(span);
+        var kept = new BitSet();
+        for (int i = 0; i < spans.size(); i++) {
+            long millis = spans.get(i).lastMillis;
+            if (millis > nowMillis + MAX_SKEW_MILLIS) continue;
+            if (kept.isEmpty() || millis >= spans.get(kept.nextSetBit(0)).firstMillis - MAX_SKEW_MILLIS) kept.set(i);
         }
+        return retain(spans, kept);
+    }
+
+    /**
+     * Returns the spans with these indices. The revisions of a dropped span were written at some time between its
+     * neighbours, so the next span, which takes them over, is extended back to the previous one.
+     */
+    private static List<TimeSpan> retain(List<TimeSpan> spans, BitSet indices) {
+        var kept = new ArrayList<TimeSpan>();
+        indices.stream()
+                .forEach(i -> kept.add(
+                        kept.isEmpty() || indices.get(i - 1)
+                                ? spans.get(i)
+                                : spans.get(i).since(kept.getLast().lastMillis)));
         return kept;
+    }
+
+    private TimeSpan since(long millis) {
+        return new TimeSpan(Math.min(firstMillis, millis), lastMillis, revision);
     }
 
     /**
@@ -48,37 +71,50 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
 
     /** Returns at most {@code limit} spans for the same revisions. Joins close neighbours first, so that pauses stay exact. */
     static List<TimeSpan> thinned(List<TimeSpan> spans, int limit) {
-        var kept = longestAscending(spans);
+        var ordered = longestAscending(spans);
+        ordered.set(0); // the spans at both ends have no neighbour here that could bound their times
+        ordered.set(spans.size() - 1);
+        var kept = retain(spans, ordered);
         while (kept.size() > limit) {
             int at = 1; // the first span stays, because it may be where the map begins
             for (int i = 2; i < kept.size() - 1; i++) if (joinedMillis(kept, i) < joinedMillis(kept, at)) at = i;
-            var later = kept.remove(at + 1);
-            kept.set(at, new TimeSpan(kept.get(at).firstMillis, later.lastMillis, later.revision));
+            kept.set(at, joined(kept, at));
+            kept.remove(at + 1);
         }
-        kept.add(kept.removeLast().upTo(spans.getLast().revision));
         return kept;
     }
 
-    private static long joinedMillis(List<TimeSpan> spans, int at) {
-        return spans.get(at + 1).lastMillis - spans.get(at).firstMillis;
+    private static TimeSpan joined(List<TimeSpan> spans, int at) {
+        var earlier = spans.get(at);
+        var later = spans.get(at + 1);
+        return new TimeSpan(
+                Math.min(earlier.firstMillis, later.firstMillis),
+                Math.max(earlier.lastMillis, later.lastMillis),
+                later.revision);
     }
 
-    /** Drops as few spans as possible to put the times in order, so that a wrong clock cannot widen its neighbours. */
-    private static List<TimeSpan> longestAscending(List<TimeSpan> spans) {
+    private static long joinedMillis(List<TimeSpan> spans, int at) {
+        var joined = joined(spans, at);
+        return joined.lastMillis - joined.firstMillis;
+    }
+
+    /** Selects as many spans as possible whose times are about in order, so that a wrong clock cannot widen its neighbours. */
+    private static BitSet longestAscending(List<TimeSpan> spans) {
         var lengths = new int[spans.size()];
         var previous = new int[spans.size()];
         int end = 0;
         for (int i = 0; i < spans.size(); i++) {
             previous[i] = -1;
             for (int j = i - 1; j >= lengths[i]; j--) {
-                if (lengths[j] < lengths[i] || spans.get(j).lastMillis > spans.get(i).firstMillis) continue;
+                if (lengths[j] < lengths[i] || spans.get(j).lastMillis > spans.get(i).lastMillis + MAX_DISORDER_MILLIS)
+                    continue;
                 lengths[i] = lengths[j] + 1;
                 previous[i] = j;
             }
             if (lengths[i] > lengths[end]) end = i;
         }
-        var kept = new ArrayList<TimeSpan>();
-        for (int i = end; i >= 0; i = previous[i]) kept.add(spans.get(i));
-        return new ArrayList<>(kept.reversed());
+        var kept = new BitSet();
+        for (int i = end; i >= 0; i = previous[i]) kept.set(i);
+        return kept;
     }
 }

@@ -60,7 +60,8 @@ public final class TimeTravelReader {
         var state = current.get();
         long millis = request.getUnixMillis();
         long nowMillis = clock.epochMillis();
-        var spans = TimeSpan.plausible(state.times.spans(), nowMillis);
+        var recorded = state.times.spans();
+        var spans = TimeSpan.plausible(recorded, nowMillis);
         long compacted = state.store.compactedRevision();
         long revision = state.store.revision();
         var response = RevisionAtResponse.newBuilder().setHeader(headers.at(revision));
@@ -68,10 +69,12 @@ public final class TimeTravelReader {
         if (millis >= nowMillis && ended == spans.size())
             return Outcome.success(response.setRevision(revision).build());
         if (ended > 0 && spans.get(ended - 1).revision() >= compacted) {
-            if (ended < spans.size() && spans.get(ended).firstMillis() <= millis)
-                response.setPrecisionMillis(millis - spans.get(ended).firstMillis() + 1);
-            return Outcome.success(
-                    response.setRevision(spans.get(ended - 1).revision()).build());
+            var found = spans.get(ended - 1);
+            // The earliest time at which a later revision may have been written.
+            long next = ended < spans.size() ? spans.get(ended).firstMillis() : found.lastMillis();
+            if (next <= millis && found.revision() < recorded.getLast().revision())
+                response.setPrecisionMillis(millis - next + 1);
+            return Outcome.success(response.setRevision(found.revision()).build());
         }
         var oldest = spans.stream()
                 .filter(span -> span.revision() >= compacted)

@@ -13,7 +13,9 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.RevisionAtResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -144,5 +146,48 @@ class RevisionTimesTest {
         times.record(START, 1, 2);
         times.writeIfChanged();
         assertEquals(List.of(), RevisionTimes.load(backend, 3).spans());
+    }
+
+    /**
+     * Bursts of writes whose times are out of order by up to {@code disorderMillis}, as when several members propose them. A
+     * write is certainly older than a time only if all earlier ones are too.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {3, 40, 900, 20_000, HOUR})
+    void burstsWithTimesOutOfOrder_answerIsExactOrWithinItsPrecision(long disorderMillis) {
+        var random = new SplittableRandom(disorderMillis);
+        var times = new ArrayList<>(List.of(START));
+        var pauses = new ArrayList<Long>();
+        for (long now = START; times.size() < 14_000; now += 4000) {
+            for (int left = random.nextInt(20, 200); left > 0; left--) {
+                now += random.nextInt(3);
+                times.add(now + (random.nextInt(3) == 0 ? random.nextLong(disorderMillis) : 0));
+            }
+            pauses.add(now + 2000);
+        }
+        times.forEach(this::putAt);
+
+        for (long pause : pauses) {
+            for (long asked : new long[] {pause, pause - 2000 + random.nextInt(-20, 20)}) {
+                var answer = at(asked);
+                int writes = (int) answer.getRevision() - 1;
+                long due = times.stream()
+                        .takeWhile(time -> time <= asked - answer.getPrecisionMillis())
+                        .count();
+                assertTrue(writes >= due, () -> (due - writes) + " writes are missing from " + answer);
+                assertTrue(times.get(writes - 1) <= asked, () -> "a later write is in " + answer);
+            }
+            if (disorderMillis < 1000) assertEquals(0, at(pause).getPrecisionMillis());
+        }
+    }
+
+    @Test
+    void writesWithAnAbsurdClock_makeTheAnswerImprecise() {
+        putAt(START);
+        putAt(START + CENTURY);
+        assertEquals(501, at(START + 500).getPrecisionMillis());
+        putAt(START + 1000);
+        assertEquals(501, at(START + 500).getPrecisionMillis());
+        assertEquals(0, at(START + 1500).getPrecisionMillis());
     }
 }
