@@ -23,7 +23,9 @@ public enum Feature {
     /** An expiry or a checkpoint identifies its grant, so it does not affect a later lease with the same ID. */
     LEASE_GRANT_IDS("0.1.0"),
     /** Commands carry their time. Request IDs, prefix quotas, undo, status queries between members, and puts with a TTL or a sequential key. */
-    EXTENSIONS("0.1.0");
+    EXTENSIONS("0.1.0"),
+    /** The results of writes are kept for longer, so that request IDs are accepted after a clock was set back. */
+    CLOCK_CORRECTIONS("0.1.1");
 
     private final String since;
 

@@ -1,6 +1,7 @@
 package io.actd.protocol;
 
 import java.util.Locale;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,31 @@ public record RequestId(long unixMillis, String text) {
      */
     public static final String SUPPORTED_SUFFIX = "+" + HEADER;
 
-    /** Precedes the cluster's time, in Unix milliseconds, at the end of an error about the time of an ID. */
-    public static final String CLUSTER_TIME = "the cluster's time is ";
+    /**
+     * The end of an error about the time of an ID, in Unix milliseconds.
+     *
+     * @param nowMillis the clock of the member that received the request
+     * @param usableMillis the time for new IDs until that clock reaches it; later than it only after a clock was set back, or
+     *     IDs from the future were evicted
+     */
+    public record ClusterTime(long nowMillis, long usableMillis) {
+        private static final Pattern TEXT = Pattern.compile(
+                "actd: request ID.*?(?:new IDs need the time (\\d{1,15}); )?the cluster's time is (\\d{1,15})");
+
+        /** Parses the text of an error. Returns null if it is not about the time of an ID. */
+        public static @Nullable ClusterTime parse(String error) {
+            var text = TEXT.matcher(error);
+            if (!text.matches()) return null;
+            long now = Long.parseLong(text.group(2));
+            return new ClusterTime(now, text.group(1) == null ? now : Long.parseLong(text.group(1)));
+        }
+
+        @Override
+        public String toString() {
+            return (usableMillis > nowMillis ? "new IDs need the time " + usableMillis + "; " : "")
+                    + "the cluster's time is " + nowMillis;
+        }
+    }
 
     private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final Pattern MILLIS_AND_TEXT = Pattern.compile("\\d{1,15}-.{1,128}");

@@ -30,6 +30,8 @@ final class RequestIds {
 
     /** The cluster's time minus this machine's. */
     private volatile long offsetMillis;
+    /** The lowest time for an ID: see {@link RequestId.ClusterTime#usableMillis}. */
+    private volatile long minMillis;
 
     // This field and all below are guarded by this.
     private final List<Runnable> waiting = new ArrayList<>();
@@ -122,20 +124,17 @@ final class RequestIds {
         synchronized (this) {
             if (!supported) return null;
         }
-        return Math.max(0, System.currentTimeMillis() + offsetMillis) + "-" + clientId + "-"
+        return Math.max(minMillis, System.currentTimeMillis() + offsetMillis) + "-" + clientId + "-"
                 + sequence.incrementAndGet();
     }
 
     /** Adopts the cluster's time if the error rejects the time of an ID, and returns whether it does. */
     boolean adjustClock(String error) {
-        int at = error.lastIndexOf(RequestId.CLUSTER_TIME);
-        if (!error.startsWith("actd: request ID") || at < 0) return false;
-        try {
-            setClusterTime(Long.parseLong(error.substring(at + RequestId.CLUSTER_TIME.length())));
-            return true;
-        } catch (NumberFormatException e) {
-            return false;
-        }
+        var time = RequestId.ClusterTime.parse(error);
+        if (time == null) return false;
+        setClusterTime(time.nowMillis());
+        minMillis = time.usableMillis() > time.nowMillis() ? time.usableMillis() : 0;
+        return true;
     }
 
     void setClusterTime(long unixMillis) {

@@ -3,6 +3,7 @@ package io.actd.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.ErrorClassifier.Action;
 import io.actd.protocol.EtcdError;
@@ -175,7 +176,7 @@ class RetryTest {
     @ParameterizedTest
     @EnumSource(names = {"RESULT_UNAVAILABLE", "REQUEST_ID_TOO_OLD"})
     void resultNoLongerKept_failsWithoutAnotherAttempt(EtcdError error) {
-        var rejection = status(error).augmentDescription(RequestId.CLUSTER_TIME + System.currentTimeMillis());
+        var rejection = status(error).augmentDescription("the cluster's time is " + System.currentTimeMillis());
         Collections.addAll(putErrors, LOST, rejection);
         var failure = assertThrows(OutcomeUnknownException.class, () -> client.put("a", ""));
         assertEquals(rejection.getDescription(), failure.getMessage());
@@ -214,5 +215,20 @@ class RetryTest {
             Thread.interrupted();
             assertEquals(List.of(caller.getName(), "CANCELLED"), events);
         }
+    }
+
+    @Test
+    void clusterNamesALaterTimeForIds_newIdsKeepItUntilTheNextRejection() {
+        long now = System.currentTimeMillis();
+        long usable = now + Duration.ofHours(2).toMillis();
+        rejectOnce(EtcdError.REQUEST_ID_TOO_OLD, new RequestId.ClusterTime(now, usable));
+        assertEquals(usable, RequestId.parse(client.calls().requestIds().next()).unixMillis());
+        rejectOnce(EtcdError.REQUEST_ID_IN_FUTURE, new RequestId.ClusterTime(now, now));
+        assertTrue(RequestId.parse(client.calls().requestIds().next()).unixMillis() < usable);
+    }
+
+    private void rejectOnce(EtcdError error, RequestId.ClusterTime time) {
+        putErrors.add(status(error).withDescription(error.text() + ": " + time));
+        assertEquals(REVISION, client.put("a", ""));
     }
 }

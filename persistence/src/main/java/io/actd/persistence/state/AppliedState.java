@@ -44,7 +44,7 @@ final class AppliedState {
         this.consistentIndex = ConsistentIndex.load(backend);
         this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
         this.auth = AuthTable.load(backend);
-        this.requests = new RequestDeduplicator(RequestTable.load(backend), store, auth, headers);
+        this.requests = new RequestDeduplicator(RequestTable.load(backend, cluster::allows), store, auth, headers);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
         this.tokens = new SimpleTokens(
                 environment.clock(), environment.memory().of(Budget.TOKENS).limitBytes());

@@ -15,9 +15,10 @@ final class ForgottenTimes {
     /** The first and last time of disjoint intervals. */
     private final TreeMap<Long, Long> intervals = new TreeMap<>();
 
-    boolean contains(long time) {
+    /** Returns {@code time} if it is not in the set, and otherwise the time after its interval. */
+    long skip(long time) {
         var interval = intervals.floorEntry(time);
-        return interval != null && time <= interval.getValue();
+        return interval == null ? time : Math.max(time, interval.getValue() + 1);
     }
 
     /** Adds the times from {@code first} to {@code last}, inclusive. */

@@ -49,9 +49,10 @@ final class RequestDeduplicator implements RequestView {
             replays.increment();
             return ResultCodec.decode(record, store, headers);
         }
-        var error = table.check(key, command.getUnixMillis());
+        long now = command.getUnixMillis();
+        var error = table.check(key, now);
         if (error != null)
-            return reject(error, RequestId.CLUSTER_TIME + table.clusterMillis(key, command.getUnixMillis()));
+            return reject(error, new RequestId.ClusterTime(now, table.usableMillis(key.user(), now)).toString());
         if (alarm != null) return CommandResult.failure(alarm);
 
         var result = executor.apply(command);
@@ -59,7 +60,7 @@ final class RequestDeduplicator implements RequestView {
         if (result.outcome().equals(Outcome.failure(EtcdError.NO_SPACE))) return result;
         var encoded = ResultCodec.encode(result, store.revision());
         var record = ByteBuffer.allocate(Long.BYTES + encoded.length).putLong(fingerprint.request());
-        table.add(key, record.put(encoded).array(), command.getUnixMillis());
+        table.add(key, record.put(encoded).array(), now);
         return result;
     }
 

@@ -3,6 +3,7 @@ package io.actd.persistence.state;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.raft.invariant.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  * oldest first. When the whole table is full, the largest partition shrinks. The hour keeps IDs from a wrong clock apart
  * from the others.
  *
+ * <p><b>A clock that is set back repeats times,</b> and a new ID with the time of an evicted one looks like its retry. So
+ * results stay for a day while there is room, and if the current time was evicted nevertheless, {@link #usableMillis} names
+ * a later one.
+ *
  * <p>All times are Unix milliseconds from the log. The limits are part of the replicated behavior: changing one needs a
- * new {@link io.actd.protocol.Feature}. Only {@link #get} and {@link #sizeBytes} may run outside the writer thread.
+ * new {@link Feature}. Only {@link #get} and {@link #sizeBytes} may run outside the writer thread.
  */
 final class RequestTable {
     static final long RETENTION_MILLIS = 600_000;
@@ -35,6 +41,7 @@ final class RequestTable {
     private static final long PARTITION_COST_BYTES = 4 << 10;
 
     private static final long HOUR_MILLIS = 3_600_000;
+    private static final long RETENTION_WITH_ROOM_MILLIS = 24 * HOUR_MILLIS;
     private static final long MAX_AHEAD_MILLIS = 60_000;
     /** Evicting an ID from the future would reject current ones, so a partition that fills up accepts none. */
     private static final long MAX_AHEAD_WHEN_FILLING_MILLIS = 1_000;
@@ -75,6 +82,7 @@ final class RequestTable {
             Comparator.comparingLong(Owner::user).thenComparingLong(Owner::hour);
 
     private final BufferedBackend backend;
+    private final Predicate<Feature> features;
     private final Map<Owner, Partition> partitions = new HashMap<>();
     private final TreeSet<Partition> byAge =
             new TreeSet<>(Comparator.comparingLong(Partition::oldest).thenComparing(Partition::owner, OWNERS));
@@ -90,12 +98,13 @@ final class RequestTable {
 
     private volatile long sizeBytes;
 
-    private RequestTable(BufferedBackend backend) {
+    private RequestTable(BufferedBackend backend, Predicate<Feature> features) {
+        this.features = features;
         this.backend = backend;
     }
 
-    static RequestTable load(BufferedBackend backend) {
-        var table = new RequestTable(backend);
+    static RequestTable load(BufferedBackend backend, Predicate<Feature> features) {
+        var table = new RequestTable(backend, features);
         try (var records = backend.scan(Bucket.REQUESTS, key(STATE), key(RESULT))) {
             while (records.next()) table.load(ByteBuffer.wrap(records.key()), ByteBuffer.wrap(records.value()));
         }
@@ -124,22 +133,37 @@ final class RequestTable {
     /** Returns the error for an ID that {@link #get} did not find, or null if it is certainly new and may be added. */
     @Nullable
     EtcdError check(Key key, long commandMillis) {
+        long validFrom = commandMillis - RETENTION_MILLIS;
+        if (key.time() < validFrom || skipEvicted(key.user(), key.time()) > key.time())
+            return EtcdError.REQUEST_ID_TOO_OLD;
+        boolean corrections = features.test(Feature.CLOCK_CORRECTIONS);
         var partition = partitions.get(key.owner());
-        if (key.time() < commandMillis - RETENTION_MILLIS
-                || forgotten.contains(key.time())
-                || (partition != null && key.time() <= partition.evicted())) return EtcdError.REQUEST_ID_TOO_OLD;
         boolean filling = sizeBytes > MAX_BYTES - MAX_PARTITION_BYTES / 2
-                || (partition != null && partition.bytes() > MAX_PARTITION_BYTES / 2);
-        long ahead = key.time() - clusterMillis(key, commandMillis);
-        return ahead > (filling ? MAX_AHEAD_WHEN_FILLING_MILLIS : MAX_AHEAD_MILLIS)
-                ? EtcdError.REQUEST_ID_IN_FUTURE
-                : null;
+                || (partition != null
+                        && partition.bytes() > MAX_PARTITION_BYTES / 2
+                        && (!corrections || partition.oldest() >= validFrom));
+        // A member with a slow clock accepts the IDs that the others accept.
+        long clock = partition == null ? commandMillis : Math.max(commandMillis, partition.clock());
+        if (key.time() - clock <= (filling ? MAX_AHEAD_WHEN_FILLING_MILLIS : MAX_AHEAD_MILLIS)) return null;
+        return corrections && key.time() <= usableMillis(key.user(), commandMillis)
+                ? null
+                : EtcdError.REQUEST_ID_IN_FUTURE;
     }
 
-    /** The time that an ID should have. A member with a slow clock thus accepts the IDs that the others accept. */
-    long clusterMillis(Key key, long commandMillis) {
-        var partition = partitions.get(key.owner());
-        return partition == null ? commandMillis : Math.max(commandMillis, partition.clock());
+    /** Returns the time that a user should give a new ID: that of the command, unless IDs of that time were evicted. */
+    long usableMillis(long user, long commandMillis) {
+        long time = commandMillis;
+        for (long next = skipEvicted(user, time); next > time; next = skipEvicted(user, time)) time = next;
+        return time;
+    }
+
+    /** Returns {@code time} if no ID of that time can have been evicted, and otherwise a later time. */
+    private long skipEvicted(long user, long time) {
+        var partition = partitions.get(new Owner(user, time / HOUR_MILLIS));
+        // Skips the kept results too, because an ID before them would be the next to be evicted.
+        return partition != null && time <= partition.evicted()
+                ? Math.max(partition.evicted() + 1, partition.clock())
+                : forgotten.skip(time);
     }
 
     /** Keeps the result for an ID that has passed {@link #check}, and evicts others as needed. */
@@ -158,7 +182,8 @@ final class RequestTable {
         while (partition.bytes() > MAX_PARTITION_BYTES) partition = evict(partition, Long.MAX_VALUE);
 
         observe(commandMillis);
-        long expiredBefore = settledMillis - RETENTION_MILLIS;
+        boolean hasRoom = sizeBytes <= MAX_BYTES / 2 && features.test(Feature.CLOCK_CORRECTIONS);
+        long expiredBefore = settledMillis - (hasRoom ? RETENTION_WITH_ROOM_MILLIS : RETENTION_MILLIS);
         if (byAge.first().oldest() < expiredBefore) shrink(byAge.first(), expiredBefore);
         while (sizeBytes > MAX_BYTES) {
             // If only empty partitions are left, removing the oldest one rejects the fewest IDs.

@@ -10,9 +10,15 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.state.RequestTable.Key;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits of the table, and its behavior with wrong clocks. */
 class RequestTableTest {
@@ -22,7 +28,10 @@ class RequestTableTest {
     private static final byte[] SMALL = new byte[14];
     private static final byte[] LARGE = new byte[60_000];
 
-    private final RequestTable table = RequestTable.load(newBackend());
+    private static final long HOUR = 60 * MINUTE;
+
+    private final Set<Feature> features = EnumSet.allOf(Feature.class);
+    private final RequestTable table = RequestTable.load(newBackend(), features::contains);
 
     private static BufferedBackend newBackend() {
         return new BufferedBackend(new MemoryBackend(), new Failpoints());
@@ -44,12 +53,14 @@ class RequestTableTest {
         assertNull(table.check(new Key(1, NOW + MINUTE / 2, 0), NOW));
     }
 
-    @Test
-    void retentionPasses_resultIsRemovedAndEvenASlowMemberRejectsTheId() {
+    @ParameterizedTest
+    @CsvSource({"false, 10", "true, 1440"})
+    void retentionPasses_resultIsRemovedAndEvenASlowMemberRejectsTheId(boolean upgraded, int minutes) {
+        if (!upgraded) features.remove(Feature.CLOCK_CORRECTIONS);
         var key = add(1, NOW, SMALL);
-        for (int minute = 1; minute <= 10; minute++) add(2, NOW + minute * MINUTE, SMALL);
+        for (int minute = 1; minute <= minutes; minute++) add(2, NOW + minute * MINUTE, SMALL);
         assertNotNull(table.get(key));
-        for (int minute = 11; minute <= 14; minute++) add(2, NOW + minute * MINUTE, SMALL);
+        for (int minute = minutes + 1; minute <= minutes + 4; minute++) add(2, NOW + minute * MINUTE, SMALL);
         assertNull(table.get(key));
         assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, NOW));
     }
@@ -93,7 +104,7 @@ class RequestTableTest {
     void randomClocksAndRestarts_neverAcceptAnIdTwiceAndAgreeWithARunningMember() {
         var random = new SplittableRandom(1);
         var backend = newBackend();
-        var restarted = RequestTable.load(backend);
+        var restarted = RequestTable.load(backend, features::contains);
         var added = new ArrayList<Key>();
         long now = NOW;
         for (int i = 0; i < 5_000; i++) {
@@ -107,10 +118,52 @@ class RequestTableTest {
             restarted.add(key, result, now);
             added.add(key);
             assertEquals(table.sizeBytes(), restarted.sizeBytes());
-            if (random.nextInt(20) == 0) restarted = RequestTable.load(backend);
+            if (random.nextInt(20) == 0) restarted = RequestTable.load(backend, features::contains);
         }
         var evicted = added.stream().filter(key -> table.get(key) == null).toList();
         assertTrue(evicted.size() > 1000, "evicted " + evicted.size());
         for (var key : evicted) assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 3", "180, 3", "1800, 3", "180, 1", "180, 2"})
+    void clocksAreTwoHoursAheadAndThenCorrected_acceptsEveryNewIdAndNoRetry(int minutesAhead, int wrongOfThree) {
+        var added = new ArrayList<Key>();
+        for (int day = 20; day > 0; day--) added.add(add(1, NOW - day * 24 * HOUR, SMALL));
+        for (int i = 0; i < 3 * (minutesAhead + 240); i++) {
+            boolean ahead = i < 3 * minutesAhead && i % 3 < wrongOfThree;
+            added.add(add(1, NOW + i * MINUTE / 3 + (ahead ? 2 * HOUR + 1 : 0), SMALL));
+        }
+        assertFoundOrRejected(added);
+    }
+
+    @Test
+    void tableOverflowsWhileTheClockIsAhead_namesATimeThatIsAcceptedUntilTheClockReachesIt() {
+        var added = new ArrayList<Key>();
+        long now = NOW;
+        for (; now < NOW + 3 * HOUR; now += 10_000) added.add(add(1, now + 2 * HOUR, LARGE));
+        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(new Key(1, now, 1), now));
+
+        int rejections = 0;
+        for (long usable = 0; now < NOW + 5 * HOUR + MINUTE; now += 10_000) {
+            if (table.check(new Key(1, Math.max(now, usable), now), now) != null) {
+                usable = table.usableMillis(1, now);
+                rejections++;
+            }
+            var key = new Key(1, Math.max(now, usable), now);
+            assertNull(table.check(key, now));
+            table.add(key, LARGE, now);
+            assertNotNull(table.get(key));
+            added.add(key);
+        }
+        assertTrue(rejections < 10, "rejections: " + rejections);
+        added.add(add(1, now, SMALL));
+        assertFoundOrRejected(added);
+    }
+
+    private void assertFoundOrRejected(List<Key> added) {
+        for (var key : added) {
+            if (table.get(key) == null) assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time()));
+        }
     }
 }
