@@ -7,9 +7,8 @@
   <description>Benchmarks, side by side with etcd</description>
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId></dependency>
-    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
   </dependencies>

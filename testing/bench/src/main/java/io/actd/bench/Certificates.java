@@ -11,12 +11,6 @@ final class Certificates {
 
     private Certificates() {}
 
-    /** For the client port only. The client cannot use the certificates that etcd makes with {@code --auto-tls}. */
-    static List<String> selfSigned(Path dir) throws IOException, InterruptedException {
-        make(dir, "bench", "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1" + LOOPBACK);
-        return List.of("--cert-file=" + dir.resolve("bench.crt"), "--key-file=" + dir.resolve("bench.key"));
-    }
-
     /** Mutual TLS on both ports as kubeadm sets it up: RSA 2048 and one CA. Clients use {@code client.crt}. */
     static List<String> mutual(Path dir) throws IOException, InterruptedException {
         make(dir, "ca", "-newkey rsa:2048");

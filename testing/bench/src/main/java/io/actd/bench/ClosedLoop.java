@@ -1,59 +1,46 @@
 package io.actd.bench;
 
-import com.google.protobuf.Message;
+import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
-import java.util.concurrent.CountDownLatch;
+import io.grpc.stub.ClientCalls;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
- * Keeps a fixed number of requests in flight: sends the next request when an earlier one completes.
+ * Keeps a fixed number of requests in flight: sends the next request when an earlier one completes. Compacts the store
+ * afterwards, so that large values do not fill it.
  *
  * @param request creates a request from its number, which is unique within the run
  */
-record ClosedLoop<Q extends Message, A extends Message>(
-        String name, MethodDescriptor<Q, A> method, LongFunction<Q> request, int connections, int inFlight)
+record ClosedLoop<Q>(String name, MethodDescriptor<Q, ?> method, LongFunction<Q> request, int inFlight)
         implements Workload {
     @Override
-    public Sample run(ServerUnderTest target, int seconds) throws InterruptedException {
-        try (var client = target.client(connections)) {
-            for (int i = 0; i < connections; i++) client.connect(i);
-            var run = new Run(client, System.nanoTime() + seconds * 1_000_000_000L);
-            double cpuBefore = target.cpuSeconds();
-            long startNanos = System.nanoTime();
-            for (int i = 0; i < inFlight; i++) run.next();
-            run.finished.await();
-            double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
-            double cpu = target.cpuSeconds() - cpuBefore;
-            return run.latencies.sample(elapsedSeconds, cpu, target, run.failed.get());
+    public Sample run(ServerUnderTest target, int seconds) throws Exception {
+        try (var measurement = new Measurement(target)) {
+            return measurement.run(seconds, endNanos -> send(measurement, endNanos));
+        } finally {
+            Workloads.compact(target);
         }
     }
 
-    private final class Run {
-        private final BenchClient client;
-        private final long until;
-        private final CountDownLatch finished = new CountDownLatch(inFlight);
-        private final AtomicLong numbers = new AtomicLong();
-        private final AtomicLong failed = new AtomicLong();
-        private final Latencies latencies = new Latencies();
-
-        private Run(BenchClient client, long until) {
-            this.client = client;
-            this.until = until;
-        }
-
-        private void next() {
+    private long send(Measurement measurement, long endNanos) throws InterruptedException {
+        var permits = new Semaphore(inFlight);
+        var failed = new AtomicLong();
+        for (long number = 0; System.nanoTime() < endNanos; number++) {
+            permits.acquire();
             long startNanos = System.nanoTime();
-            if (startNanos >= until) {
-                finished.countDown();
-                return;
-            }
-            long number = numbers.incrementAndGet();
-            client.send((int) (number % connections), method, request.apply(number), (response, status) -> {
-                if (response == null) failed.incrementAndGet();
-                else latencies.add(System.nanoTime() - startNanos);
-                next();
-            });
+            var call = measurement.channel(number).newCall(method, CallOptions.DEFAULT);
+            var response = ClientCalls.futureUnaryCall(call, request.apply(number));
+            Runnable onDone = () -> {
+                if (response.state() == Future.State.SUCCESS) measurement.completed(startNanos);
+                else failed.incrementAndGet();
+                permits.release();
+            };
+            response.addListener(onDone, Runnable::run);
         }
+        permits.acquire(inFlight);
+        return failed.get();
     }
 }

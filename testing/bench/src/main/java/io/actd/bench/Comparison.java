@@ -1,6 +1,7 @@
 package io.actd.bench;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
@@ -41,5 +42,37 @@ record Comparison(String workload, Sample ours, Sample theirs) {
     /** actd's figure divided by etcd's. */
     double ratio(ToDoubleFunction<Sample> figure) {
         return figure.applyAsDouble(ours) / figure.applyAsDouble(theirs);
+    }
+
+    /** Formats a Markdown table, in which each cell is actd / etcd = ratio. */
+    static String table(List<Comparison> rows) {
+        var table = new StringBuilder("""
+                | workload | operations/s | server CPU µs/op | p99 ms | RSS MiB | failed |
+                |---|--:|--:|--:|--:|--:|
+                """);
+        for (var row : rows) {
+            table.append(String.join(
+                    " | ",
+                    "| " + row.workload(),
+                    cell(row, Sample::perSecond),
+                    cell(row, Sample::cpuMicrosPerOp),
+                    cell(row, sample -> sample.p99Micros() / 1000),
+                    cell(row, Sample::residentMib),
+                    row.ours().failed() + " / " + row.theirs().failed() + " |\n"));
+        }
+        return table.toString();
+    }
+
+    private static String cell(Comparison row, ToDoubleFunction<Sample> figure) {
+        return String.format(
+                Locale.ROOT,
+                "%s / %s = **%.2f**",
+                number(figure.applyAsDouble(row.ours())),
+                number(figure.applyAsDouble(row.theirs())),
+                row.ratio(figure));
+    }
+
+    private static String number(double value) {
+        return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%.0f", value);
     }
 }

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * for each write.
  *
  * @param request a Put or a Range
- * @param json whether to use the JSON gateway; without TLS it speaks only HTTP/1.1, so each stream gets its own
+ * @param json whether to use the JSON gateway, which speaks only HTTP/1.1, so each stream gets its own
  *     connection
  * @param connections the number of connections, spread over the members
  * @param streams the number of requests in flight on each connection
@@ -57,8 +57,7 @@ record H2Load(
         return new H2Load(name, request, json, members, connections, streams, requestsPerSecond);
     }
 
-    @Override
-    public boolean isReadOnly() {
+    private boolean isReadOnly() {
         return request instanceof RangeRequest;
     }
 
@@ -109,9 +108,8 @@ record H2Load(
         var dir = target.newDirectory();
         var body = Files.write(dir.resolve("request"), json ? jsonBody() : grpcBody());
         double cpuBefore = target.cpuSeconds();
-        long revisionBefore = Workloads.revision(target);
+        long revisionBefore = Workloads.advanceRevision(target);
         var ports = target.ports(members);
-        boolean http1 = json && !target.tls;
         var loads = new ArrayList<Process>();
         var logs = new ArrayList<Path>();
         for (int port : ports) {
@@ -119,14 +117,13 @@ record H2Load(
             var command = new ArrayList<>(List.of(
                     "h2load",
                     "-D" + seconds,
-                    "-c" + connections * (http1 ? streams : 1) / ports.size(),
-                    "-m" + (http1 ? 1 : streams),
+                    "-c" + connections * (json ? streams : 1) / ports.size(),
+                    "-m" + (json ? 1 : streams),
                     "-t1",
                     "-d" + body,
                     "--log-file=" + logs.getLast()));
             if (!json) command.addAll(List.of("-Hcontent-type: application/grpc", "-Hte: trailers"));
-            if (http1) command.add("--h1");
-            if (!target.token().isEmpty()) command.add((json ? "-Hauthorization: " : "-Htoken: ") + target.token());
+            if (json) command.add("--h1");
             if (perSecond > 0) command.add("--rps=" + perSecond / connections);
             command.add(target.url(port) + (json ? jsonPath() : grpcPath()));
             loads.add(new ProcessBuilder(command).redirectErrorStream(true).start());
@@ -156,7 +153,7 @@ record H2Load(
         if (request instanceof PutRequest) {
             // The revision may have grown by more, because the last requests may have been applied after h2load stopped
             // waiting.
-            failed += Math.max(0, succeeded - (Workloads.revision(target) - revisionBefore));
+            failed += Math.max(0, succeeded - (Workloads.advanceRevision(target) - 1 - revisionBefore));
         }
         int measured = perSecond > 0 ? seconds - 1 : seconds;
         return Sample.of(

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param warmUpSeconds for each workload and server
  */
 record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds) {
-    static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
+    private static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
     private static final Load PREPARE = new Load("prepare", "prepare", 16);
 
     /** Create is last, because it makes the store larger. */
@@ -42,6 +42,17 @@ record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds)
         if (go.start().waitFor() != 0) throw new IOException("go build failed");
     }
 
+    static Process startGenerator(ServerUnderTest target, String workload, int clients, String... options)
+            throws IOException {
+        var urls = target.ports(ServerUnderTest.Members.ALL).stream()
+                .map(target::url)
+                .collect(joining(","));
+        var generator = new ProcessBuilder(
+                GENERATOR.toString(), "-endpoints=" + urls, "-workload=" + workload, "-clients=" + clients);
+        generator.command().addAll(List.of(options));
+        return generator.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    }
+
     List<Comparison> compare(ServerUnderTest ours, ServerUnderTest theirs, Pattern only) throws Exception {
         var rows = new ArrayList<Comparison>();
         for (var load : LOADS) {
@@ -56,16 +67,8 @@ record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds)
     }
 
     private Sample run(Load load, ServerUnderTest target, int runSeconds) throws IOException, InterruptedException {
-        var urls = target.ports(ServerUnderTest.Members.ALL).stream().map(target::url);
-        var generator = new ProcessBuilder(
-                        GENERATOR.toString(),
-                        "-endpoints=" + urls.collect(joining(",")),
-                        "-pki=" + (target.tls ? pki : ""),
-                        "-workload=" + load.workload(),
-                        "-clients=" + load.clients(),
-                        "-seconds=" + runSeconds)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        var generator = startGenerator(
+                target, load.workload(), load.clients(), "-pki=" + (target.tls ? pki : ""), "-seconds=" + runSeconds);
         try (BufferedReader output = generator.inputReader(UTF_8)) {
             output.readLine(); // the clients are connected
             double cpuBefore = target.cpuSeconds();

@@ -1,7 +1,6 @@
 package io.actd.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -30,7 +29,6 @@ final class RestartBenchmark {
 
     static void compare(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd, PrintStream out)
             throws IOException, InterruptedException {
-        KubernetesBenchmark.buildGenerator();
         var ours = run(actd);
         var theirs = run(etcd);
         out.println("| | actd | etcd | ratio |\n|---|--:|--:|--:|");
@@ -53,19 +51,12 @@ final class RestartBenchmark {
 
     private static Result run(ServerUnderTest.Starter starter) throws IOException, InterruptedException {
         try (var target = starter.start(MEMBERS)) {
-            var urls = target.ports(ServerUnderTest.Members.ALL).stream().map(target::url);
-            var generator = new ProcessBuilder(
-                            KubernetesBenchmark.GENERATOR.toString(),
-                            "-endpoints=" + urls.collect(joining(",")),
-                            "-workload=restart",
-                            "-clients=" + CLIENTS)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            var generator = KubernetesBenchmark.startGenerator(target, "restart", CLIENTS);
             try (var output = generator.inputReader(UTF_8)) {
                 output.readLine(); // the clients write
                 for (int member = 0; member < MEMBERS; member++) {
                     target.restart(member);
-                    ServerUnderTest.pause(PAUSE_MILLIS);
+                    Thread.sleep(PAUSE_MILLIS);
                 }
                 generator.getOutputStream().close();
                 if (generator.waitFor() != 0) throw new IOException("the clients failed on " + target.name);

@@ -10,26 +10,18 @@ import java.util.function.ToDoubleFunction;
  * @param perSecond operations per second
  * @param p50Micros median latency in microseconds
  * @param p99Micros 99th percentile in microseconds
- * @param maxMicros longest latency in microseconds
  * @param cpuMicrosPerOp CPU time of the server per operation in microseconds
  * @param residentMib resident memory afterwards
  * @param failed operations without a successful response
  */
 record Sample(
-        double perSecond,
-        double p50Micros,
-        double p99Micros,
-        double maxMicros,
-        double cpuMicrosPerOp,
-        long residentMib,
-        long failed) {
+        double perSecond, double p50Micros, double p99Micros, double cpuMicrosPerOp, long residentMib, long failed) {
     /** The median of each figure, and the sum of the failures. */
     static Sample median(List<Sample> samples) {
         return new Sample(
                 median(samples, Sample::perSecond),
                 median(samples, Sample::p50Micros),
                 median(samples, Sample::p99Micros),
-                median(samples, Sample::maxMicros),
                 median(samples, Sample::cpuMicrosPerOp),
                 (long) median(samples, Sample::residentMib),
                 samples.stream().mapToLong(Sample::failed).sum());
@@ -43,12 +35,11 @@ record Sample(
     static Sample of(long[] micros, double seconds, double cpuSeconds, long residentMib, long failed) {
         Arrays.sort(micros);
         int n = micros.length;
-        if (n == 0) return new Sample(0, 0, 0, 0, 0, residentMib, failed);
+        if (n == 0) return new Sample(0, 0, 0, 0, residentMib, failed);
         return new Sample(
                 n / seconds,
                 micros[n / 2],
                 micros[(int) Math.min(n - 1L, n * 99L / 100)],
-                micros[n - 1],
                 cpuSeconds * 1e6 / n,
                 residentMib,
                 failed);

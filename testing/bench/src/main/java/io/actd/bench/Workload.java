@@ -4,11 +4,6 @@ package io.actd.bench;
 interface Workload {
     String name();
 
-    /** Whether the workload writes nothing. */
-    default boolean isReadOnly() {
-        return false;
-    }
-
     /** Runs the workload for about {@code seconds} and returns its results. */
     Sample run(ServerUnderTest target, int seconds) throws Exception;
 }

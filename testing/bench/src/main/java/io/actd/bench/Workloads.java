@@ -8,25 +8,14 @@ import com.google.protobuf.ByteString;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseGrpc;
-import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
-import io.actd.protocol.api.StatusRequest;
-import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.lock.LockGrpc;
-import io.actd.protocol.lock.LockRequest;
-import io.actd.protocol.lock.UnlockRequest;
-import io.grpc.MethodDescriptor;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
+import java.util.Random;
 
-/** The workloads, with keys of 8 bytes and values of 256 bytes. */
+/** The workloads, with keys of 8 bytes and values of 256 bytes unless their names say otherwise. */
 final class Workloads {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
     /** Prefix of the key that most workloads put and read. */
@@ -40,7 +29,11 @@ final class Workloads {
 
     private Workloads() {}
 
-    static List<Workload> all() {
+    static List<Workload> of(int members) {
+        return members == 1 ? singleMember() : cluster();
+    }
+
+    private static List<Workload> singleMember() {
         var local = HOT_GET.toBuilder().setSerializable(true).build();
         return List.of(
                 H2Load.grpc("Put, 1 000 in flight", HOT_PUT, LEADER, 50, 20),
@@ -56,22 +49,20 @@ final class Workloads {
                 H2Load.grpc("serializable Get, 1 client", local, LEADER, 1, 1),
                 H2Load.json("JSON Put, 100 in flight", HOT_PUT, 10, 10),
                 H2Load.json("JSON Get, 100 in flight", HOT_GET, 10, 10),
-                new LockAndUnlock("Lock and Unlock, 1 client"),
-                new ClosedLoop<>("Put, distinct keys, 500 in flight", KVGrpc.getPutMethod(), n -> put("d", n), 4, 500),
-                new ClosedLoop<>(
-                        "Txn (compare, put, get), 500 in flight", KVGrpc.getTxnMethod(), Workloads::txn, 4, 500),
+                new ClosedLoop<>("Put, distinct keys, 500 in flight", KVGrpc.getPutMethod(), n -> put("d", n), 500),
+                new ClosedLoop<>("Txn (compare, put, get), 500 in flight", KVGrpc.getTxnMethod(), Workloads::txn, 500),
                 new ClosedLoop<>(
                         "Range of 10 000 keys, 4 in flight",
                         KVGrpc.getRangeMethod(),
                         n -> range("r").build(),
-                        4,
                         4),
-                new StreamWorkloads.FanOut("watch fan-out to 1 000 watchers", 1000),
-                new StreamWorkloads.KeepAlives("lease keep-alives, 500 streams", 500));
+                new FanOut("watch fan-out to 1 000 watchers", 1000),
+                largePuts("Put of 32 KiB, 100 in flight", 32 << 10),
+                largePuts("Put of 1 MiB, 100 in flight", 1 << 20));
     }
 
     /** The workloads for a cluster, which compare requests to the leader with those to followers. */
-    static List<Workload> cluster() {
+    private static List<Workload> cluster() {
         return List.of(
                 H2Load.grpc("linearizable Get, 1 000 in flight, leader", HOT_GET, LEADER, 50, 20),
                 H2Load.grpc("linearizable Get, 1 000 in flight, follower", HOT_GET, FOLLOWER, 50, 20),
@@ -88,44 +79,13 @@ final class Workloads {
                         .atRate(100));
     }
 
-    private record LockAndUnlock(String name) implements Workload {
-        @Override
-        public Sample run(ServerUnderTest target, int seconds) {
-            try (var client = target.client(1)) {
-                var lock = LockRequest.newBuilder()
-                        .setName(key("lock", 0))
-                        .setLease(grant(client))
-                        .build();
-                long until = System.nanoTime() + seconds * 1_000_000_000L;
-                return repeat(target, () -> System.nanoTime() < until, () -> {
-                    var held = client.await(LockGrpc.getLockMethod(), lock).getKey();
-                    client.await(
-                            LockGrpc.getUnlockMethod(),
-                            UnlockRequest.newBuilder().setKey(held).build());
-                });
-            }
-        }
-    }
-
-    /** Runs an operation once, and then again as long as the condition holds. */
-    static Sample repeat(ServerUnderTest target, BooleanSupplier again, Runnable operation) {
-        var latencies = new Latencies();
-        double cpuBefore = target.cpuSeconds();
-        long startNanos = System.nanoTime();
-        do {
-            long sentNanos = System.nanoTime();
-            operation.run();
-            latencies.add(System.nanoTime() - sentNanos);
-        } while (again.getAsBoolean());
-        return latencies.sample((System.nanoTime() - startNanos) / 1e9, target.cpuSeconds() - cpuBefore, target, 0);
-    }
-
-    /** The id of a new lease that outlives the workload. */
-    static long grant(BenchClient client) {
-        return client.await(
-                        LeaseGrpc.getLeaseGrantMethod(),
-                        LeaseGrantRequest.newBuilder().setTTL(600).build())
-                .getID();
+    /** The value is random, so that it does not compress. */
+    private static Workload largePuts(String name, int valueBytes) {
+        var bytes = new byte[valueBytes];
+        new Random(valueBytes).nextBytes(bytes);
+        var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(bytes));
+        return new ClosedLoop<>(
+                name, KVGrpc.getPutMethod(), n -> put.setKey(key("v", n % 1000)).build(), 100);
     }
 
     static ByteString key(String prefix, long n) {
@@ -154,109 +114,32 @@ final class Workloads {
     }
 
     /** Puts the keys that the range workload reads. */
-    static void prepare(ServerUnderTest target) throws InterruptedException {
-        load(target, "r", RANGE_KEYS);
-    }
-
-    /** Gives the server time to finish the work of earlier writes, and makes sure that the hot key exists. */
-    static void settle(ServerUnderTest target) throws InterruptedException {
-        for (int i = 0; i < 3; i++) {
-            load(target, HOT, 1);
-            ServerUnderTest.pause(300);
+    static void prepare(ServerUnderTest target) {
+        int port = target.leaderPort();
+        for (int first = 0; first < RANGE_KEYS; first += KEYS_PER_TXN) {
+            var txn = TxnRequest.newBuilder();
+            for (int n = first; n < first + KEYS_PER_TXN; n++)
+                txn.addSuccessBuilder().setRequestPut(put("r", n));
+            ServerUnderTest.call(port, KVGrpc.getTxnMethod(), txn.build());
         }
     }
 
-    /** The store's revision. */
-    static long revision(ServerUnderTest target) {
-        try (var client = target.client(1)) {
-            return client.await(KVGrpc.getRangeMethod(), HOT_GET).getHeader().getRevision();
-        }
+    /** Puts the hot key, and returns the new revision. */
+    static long advanceRevision(ServerUnderTest target) {
+        var response = ServerUnderTest.call(target.leaderPort(), KVGrpc.getPutMethod(), HOT_PUT);
+        return response.getHeader().getRevision();
     }
 
     /** Removes all history, and waits until it is gone. */
     static void compact(ServerUnderTest target) {
-        try (var client = target.client(1)) {
-            client.await(
-                    KVGrpc.getCompactMethod(),
-                    CompactionRequest.newBuilder()
-                            .setRevision(revision(target))
-                            .setPhysical(true)
-                            .build());
-        }
-    }
-
-    /** The term of the leader. */
-    static long term(ServerUnderTest target) throws InterruptedException {
-        target.findLeader();
-        return target.callOnce(
-                        target.leaderPort(), MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                .map(StatusResponse::getRaftTerm)
-                .orElseThrow();
-    }
-
-    /** Whether the member on this port is the leader. Waits until the member knows a leader. */
-    static boolean isLeader(ServerUnderTest target, int port) throws InterruptedException {
-        for (int attempt = 0; attempt < 200; attempt++) {
-            var status = target.callOnce(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-            if (status.isPresent() && status.get().getLeader() != 0) {
-                return status.get().getLeader() == status.get().getHeader().getMemberId();
-            }
-            ServerUnderTest.pause(100);
-        }
-        return false;
-    }
-
-    /** Puts {@code count} keys; returns the time taken in seconds. */
-    static double load(ServerUnderTest target, String prefix, int count) throws InterruptedException {
-        return sendAll(target, KVGrpc.getPutMethod(), n -> put(prefix, n), count, 200);
-    }
-
-    /** Executes Puts number 0 to {@code count} - 1, batched into transactions. */
-    static void fill(ServerUnderTest target, IntFunction<PutRequest> puts, int count) throws InterruptedException {
-        sendAll(target, KVGrpc.getTxnMethod(), n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
+        var request = CompactionRequest.newBuilder().setRevision(advanceRevision(target));
+        ServerUnderTest.call(
+                target.leaderPort(),
+                KVGrpc.getCompactMethod(),
+                request.setPhysical(true).build());
     }
 
     static PutRequest put(String prefix, long n) {
         return PutRequest.newBuilder().setKey(key(prefix, n)).setValue(VALUE).build();
-    }
-
-    private static TxnRequest txn(IntFunction<PutRequest> puts, int first) {
-        var txn = TxnRequest.newBuilder();
-        for (int n = first; n < first + KEYS_PER_TXN; n++) {
-            txn.addSuccess(RequestOp.newBuilder().setRequestPut(puts.apply(n)));
-        }
-        return txn.build();
-    }
-
-    /** Sends {@code count} requests to the leader, {@code concurrency} at a time; returns the time taken in seconds. */
-    static <Q, R> double sendAll(
-            ServerUnderTest target, MethodDescriptor<Q, R> method, IntFunction<Q> requests, int count, int concurrency)
-            throws InterruptedException {
-        long startNanos = System.nanoTime();
-        try (var client = target.client(4)) {
-            var finished = new CountDownLatch(concurrency);
-            for (int lane = 0; lane < concurrency; lane++)
-                sendNext(client, method, requests, lane, concurrency, count, finished);
-            finished.await();
-        }
-        return (System.nanoTime() - startNanos) / 1e9;
-    }
-
-    private static <Q, R> void sendNext(
-            BenchClient client,
-            MethodDescriptor<Q, R> method,
-            IntFunction<Q> requests,
-            int n,
-            int step,
-            int count,
-            CountDownLatch finished) {
-        if (n >= count) {
-            finished.countDown();
-            return;
-        }
-        client.send(n, method, requests.apply(n), (response, status) -> {
-            // Retries a failed request, because all keys must exist afterwards.
-            sendNext(client, method, requests, response == null ? n : n + step, step, count, finished);
-        });
     }
 }

@@ -19,13 +19,13 @@ class KubernetesReportTest {
     void generatorOutput_becomesFiguresAndRatios() {
         assertEquals(
                 "| create | 6.0 / 2.0 = **3.00** | 1000 / 4000 = **0.25** | 3.0 / 6.0 = **0.50** | 150 / 300 = **0.50** | 0 / 7 |",
-                report.table().lines().toList().getLast());
+                Comparison.table(report.rows()).lines().toList().getLast());
     }
 
     @Test
     void severalRounds_giveTheMedianOfEachFigureAndAllFailures() {
-        var third = new Sample(1, 1, 4000, 1, 2000, 200, 1);
-        assertEquals(new Sample(2, 2000, 4000, 3000, 2000, 200, 8), Sample.median(List.of(ours, theirs, third)));
+        var third = new Sample(1, 1, 4000, 2000, 200, 1);
+        assertEquals(new Sample(2, 2000, 4000, 2000, 200, 8), Sample.median(List.of(ours, theirs, third)));
     }
 
     @Test
@@ -38,7 +38,7 @@ class KubernetesReportTest {
         report.write(root);
 
         var text = Files.readString(results);
-        assertTrue(text.startsWith(before + "\nConditions.\n\n" + report.table()), text);
+        assertTrue(text.startsWith(before + "\nConditions.\n\n" + Comparison.table(report.rows())), text);
         assertTrue(text.endsWith("(../../docs/benchmarks/kubernetes-1.svg)\n\n" + after), text);
         var chart = Files.readString(root.resolve("docs/benchmarks/kubernetes-1.svg"));
         assertTrue(chart.contains(">0.25×<") && chart.contains(">3.00×<"), chart);
