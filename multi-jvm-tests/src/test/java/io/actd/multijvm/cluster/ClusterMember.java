@@ -212,11 +212,6 @@ public final class ClusterMember implements ServerEndpoint {
         return exits.unexpected(process);
     }
 
-    /** The last lines that the member has logged. */
-    public String logTail(int count) {
-        return process.log().tail(count);
-    }
-
     /** Restarts the stopped member, and returns once it serves. */
     public void restart() {
         launch();

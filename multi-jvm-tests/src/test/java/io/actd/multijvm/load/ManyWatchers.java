@@ -55,7 +55,6 @@ public final class ManyWatchers implements AutoCloseable {
     private final List<Stream> stoppers = new ArrayList<>();
     private final AtomicInteger created = new AtomicInteger();
     private final Queue<String> problems = new ConcurrentLinkedQueue<>();
-    private final Queue<Long> lagNanos = new ConcurrentLinkedQueue<>();
     private volatile boolean stopped;
     private volatile boolean closing;
 
@@ -151,15 +150,6 @@ public final class ManyWatchers implements AutoCloseable {
         }
     }
 
-    /** The times from each put to each watcher that reads, in nanoseconds, since the previous call. */
-    public List<Long> takeLags() {
-        List<Long> lags = new ArrayList<>();
-        for (Long lag = lagNanos.poll(); lag != null; lag = lagNanos.poll()) {
-            lags.add(lag);
-        }
-        return lags;
-    }
-
     /** Describes each violation. */
     public List<String> problems() {
         return List.copyOf(problems);
@@ -218,10 +208,6 @@ public final class ManyWatchers implements AutoCloseable {
                         + " of " + keys.get(watch));
             }
             versions[watch] = version;
-            if (!stops) {
-                lagNanos.add(System.nanoTime()
-                        - Long.parseLong(event.getKv().getValue().toStringUtf8()));
-            }
         }
 
         @Override

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,17 +46,20 @@ final class RealProcesses {
     private final Path project;
     private final Path target;
     private final SoakReport report;
+    private final String maven;
     private final Duration timeout;
 
     /** @param project the project's directory */
     RealProcesses(Path project) {
-        this(project, COMMAND_TIMEOUT);
+        this(project, "mvn", COMMAND_TIMEOUT);
     }
 
     /**
+     * @param maven the program that runs a round
      * @param timeout the maximum time for a command
      */
-    RealProcesses(Path project, Duration timeout) {
+    RealProcesses(Path project, String maven, Duration timeout) {
+        this.maven = maven;
         this.project = project;
         this.timeout = timeout;
         this.target = project.resolve("multi-jvm-tests").resolve("target");
@@ -71,8 +73,7 @@ final class RealProcesses {
             System.out.println("multi-JVM tests: no class name matches " + tests);
             return false;
         }
-        var packaging = List.of(
-                "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package".split(" "));
+        var packaging = "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
         if (!succeeds(packaging, log)) {
             System.out.println("multi-JVM tests: packaging failed, see " + log);
@@ -94,15 +95,15 @@ final class RealProcesses {
     }
 
     /**
-     * Returns the names of all multi-JVM tests, including those that {@code ./check} skips, and the failover
-     * measurement.
+     * Returns the names of all multi-JVM tests, including those that {@code ./check} skips.
      */
     List<String> testNames() throws IOException {
         try (var files = Files.walk(project.resolve("multi-jvm-tests/src/test/java"))) {
-            var tests = files.map(file -> file.getFileName().toString())
+            return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith("IT.java"))
-                    .map(name -> name.substring(0, name.length() - ".java".length()));
-            return Stream.concat(tests, Stream.of(Round.FAILOVER)).sorted().toList();
+                    .map(name -> name.substring(0, name.length() - ".java".length()))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -116,7 +117,7 @@ final class RealProcesses {
 
     private boolean testInFull(String label, String command) throws IOException {
         var log = Files.createDirectories(target.resolve("soak")).resolve(label.replace(' ', '-') + ".log");
-        boolean ok = succeeds(List.of("sh", "-c", command), log);
+        boolean ok = succeeds(command, log);
         System.out.println(label + " in full: " + (ok ? "succeeded" : "FAILED, see " + log));
         return ok;
     }
@@ -127,19 +128,17 @@ final class RealProcesses {
         int before = lines().size();
         var logs = Files.createDirectories(target.resolve("soak").resolve(Long.toString(round.seed())));
         for (var testName : round.testNames()) for (var report : reports(testName)) Files.delete(report);
-        var failed = new ArrayList<List<String>>();
-        for (var command : round.commands(logs))
-            if (!succeeds(command, logs.resolve("output.log"))) failed.add(command);
+        boolean ok = succeeds("exec " + maven + " " + round.arguments(logs), logs.resolve("output.log"));
         var counts = countsSince(before);
         counts.put(SoakReport.MINUTES, Math.round((System.nanoTime() - startNanos) / 60e9));
-        if (!failed.isEmpty()) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round timed out
+        if (!ok) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round timed out
         report.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
         System.out.printf(
                 "seed %d: %d tests at scale %d in %.0f s: %s%n",
                 round.seed(), round.testNames().size(), round.scale(), (System.nanoTime() - startNanos) / 1e9, counts);
-        if (failed.isEmpty()) deleteLogs(logs);
-        else printReplayCommands(round, failed, logs);
-        return failed.isEmpty();
+        if (ok) deleteLogs(logs);
+        else printReplayCommands(round, logs);
+        return ok;
     }
 
     /** The counts of all tests: each line has a name, a tab and a number. */
@@ -157,12 +156,10 @@ final class RealProcesses {
         return counts;
     }
 
-    private void printReplayCommands(Round round, List<List<String>> failed, Path logs) throws IOException {
+    private void printReplayCommands(Round round, Path logs) throws IOException {
         System.out.println("FAILED, see " + logs + "; to run it again:");
         for (var testName : round.testNames()) {
-            boolean isTest = !testName.equals(Round.FAILOVER);
-            if (isTest ? reportedAsFailed(testName) : failed.contains(round.failover()))
-                System.out.println("  " + round.replayCommand(testName));
+            if (reportedAsFailed(testName)) System.out.println("  " + round.replayCommand(testName));
         }
     }
 
@@ -190,9 +187,9 @@ final class RealProcesses {
         Files.delete(logs);
     }
 
-    /** Runs a command in the project's directory, with its output in {@code log}; true if it succeeded. */
-    private boolean succeeds(List<String> command, Path log) throws IOException {
-        var process = new ProcessBuilder(command)
+    /** Runs a shell command in the project's directory, with its output in {@code log}; true if it succeeded. */
+    private boolean succeeds(String command, Path log) throws IOException {
+        var process = new ProcessBuilder("sh", "-c", command)
                 .directory(project.toAbsolutePath().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -201,7 +198,7 @@ final class RealProcesses {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
             if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) return process.exitValue() == 0;
-            System.out.println("timed out after " + timeout.toMinutes() + " minutes: " + String.join(" ", command));
+            System.out.println("timed out after " + timeout.toMinutes() + " minutes: " + command);
             return false;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a project whose only command is a script that writes counts or fails. */
 class RealProcessesTest {
-    private static final Round ROUND = new Round(7, List.of(Round.FAILOVER), 1);
+    private static final Round ROUND = new Round(7, List.of("SomeIT"), 1);
 
     @TempDir
     Path project;
@@ -31,11 +31,11 @@ class RealProcessesTest {
         Files.createDirectories(module.resolve("target"));
         Files.writeString(project.resolve("docs/design/test-results.md"), "| runs | 1 | 1 |\n");
         Files.writeString(module.resolve("target/counts"), "runs\t100\n");
-        processes = new RealProcesses(project);
+        processes = new RealProcesses(project, "./mvn", Duration.ofMinutes(5));
     }
 
     private void writeScript(String lines) throws IOException {
-        var file = Files.createDirectories(module.resolve("scripts")).resolve("measure-failover");
+        var file = project.resolve("mvn");
         Files.writeString(file, "#!/bin/sh\n" + lines);
         assertTrue(file.toFile().setExecutable(true));
     }
@@ -71,7 +71,7 @@ class RealProcessesTest {
     @Tag("soak")
     void roundTimesOut_isTerminatedAndCountsAsFailed() throws IOException {
         writeScript("exec 2>/dev/null\ntrap 'sleep 1; echo gone; exit' TERM\nwhile true; do sleep 0.1; done\n");
-        assertFalse(new RealProcesses(project, Duration.ofSeconds(5)).run(ROUND));
+        assertFalse(new RealProcesses(project, "./mvn", Duration.ofSeconds(5)).run(ROUND));
         assertCountedAsFailed();
         assertEquals("gone\n", Files.readString(module.resolve("target/soak/7/output.log")));
     }
@@ -84,7 +84,7 @@ class RealProcessesTest {
     void roundStarts_deletesStaleReportsOfItsTests() throws IOException {
         writeScript("exit 1\n");
         var reports = Files.createDirectories(module.resolve("target/failsafe-reports"));
-        var old = Files.writeString(reports.resolve("TEST-io.actd.multijvm.failover.xml"), "<testsuite/>");
+        var old = Files.writeString(reports.resolve("TEST-io.actd.multijvm.SomeIT.xml"), "<testsuite/>");
         var other = Files.writeString(reports.resolve("TEST-io.actd.multijvm.OtherIT.xml"), "<testsuite/>");
         assertFalse(processes.run(ROUND));
         assertFalse(Files.exists(old));
@@ -92,10 +92,10 @@ class RealProcessesTest {
     }
 
     @Test
-    void testNames_includeSoakTestsAndFailover() throws IOException {
+    void testNames_includeSoakTests() throws IOException {
         var all = new RealProcesses(Path.of("../..")).testNames();
         assertTrue(
-                all.containsAll(List.of("JetcdIT", "WalCorruptionIT", Round.FAILOVER, "LeaderKilledIT", "PowerLostIT")),
+                all.containsAll(List.of("JetcdIT", "WalCorruptionIT", "LeaderKilledIT", "PowerLostIT")),
                 all.toString());
     }
 }

@@ -3,7 +3,6 @@ package io.actd.simulation.soak;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,28 +53,15 @@ class RoundsTest {
 
     @Test
     void testCommand_containsSeedAndScale() {
-        var round = new Round(7, List.of("AIT", Round.FAILOVER, "BIT"), 2);
-        var commands = round.commands(Path.of("/logs"));
+        var round = new Round(7, List.of("AIT", "BIT"), 2);
+        var arguments = List.of(round.arguments(Path.of("/logs")).split(" "));
         assertTrue(
-                commands.get(0)
-                        .containsAll(List.of(
-                                "-Dit.test=AIT,BIT",
-                                "-Dfaults.seed=7",
-                                "-Dfaults.scale=2",
-                                "-Dkept.logs=" + Path.of("/logs").toAbsolutePath())),
-                commands.toString());
-        assertEquals(
-                List.of("multi-jvm-tests/scripts/measure-failover", "--kills", "8", "--transfers", "0"),
-                commands.get(1));
+                arguments.containsAll(
+                        List.of("-Dit.test=AIT,BIT", "-Dfaults.seed=7", "-Dfaults.scale=2", "-Dkept.logs='/logs'")),
+                arguments.toString());
         assertTrue(
                 round.replayCommand("BIT")
                         .contains("-Dit.test=BIT -Dexcluded.tags=nothing -Dfaults.seed=7 -Dfaults.scale=2"),
                 round.replayCommand("BIT"));
-    }
-
-    @Test
-    void failoverCommand_namesScriptOfProject() {
-        var script = new Round(7, List.of(Round.FAILOVER), 1).failover().getFirst();
-        assertTrue(Files.isExecutable(Path.of("../..", script)), script);
     }
 }
