@@ -10,5 +10,6 @@
     <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId><optional>true</optional></dependency> <!-- for the checkers -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><optional>true</optional></dependency>
   </dependencies>
 </project>

@@ -4,53 +4,120 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CRLException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
-/** Reads certificates and private keys from PEM files. */
+/** Reads certificates, keys and CRLs as {@code openssl}, cert-manager and {@code cfssl} write them. */
 public final class Pem {
     private Pem() {}
 
-    /**
-     * Reads all certificates of a file.
-     *
-     * @throws GeneralSecurityException if it has none, or an invalid one
-     */
-    public static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
-        var found = CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)));
-        if (found.isEmpty()) throw new GeneralSecurityException("no certificate in " + file);
-        return found.stream().map(X509Certificate.class::cast).toList();
+    /** Returns the certificates in file order; at least one. */
+    public static List<X509Certificate> certificates(Path file) throws TlsException {
+        var certificates = new ArrayList<X509Certificate>();
+        // Without Bouncy Castle, which a client that only verifies its server need not load.
+        for (var block : text(file).split("(?m)^\\uFEFF?(?=-----BEGIN )")) {
+            if (!block.matches("(?s)-----BEGIN (X509 )?CERTIFICATE-----.*")) continue;
+            try {
+                var encoded = new ByteArrayInputStream(block.getBytes(StandardCharsets.US_ASCII));
+                certificates.add((X509Certificate)
+                        CertificateFactory.getInstance("X.509").generateCertificate(encoded));
+            } catch (CertificateException e) {
+                throw new TlsException(file + ": malformed PEM file: " + e.getMessage(), e);
+            }
+        }
+        if (certificates.isEmpty()) throw new TlsException(file + ": holds no certificate in PEM format");
+        return certificates;
     }
 
-    /**
-     * Reads the first private key of a file: PKCS #8, or the RSA and EC formats that OpenSSL and cfssl write.
-     *
-     * @throws GeneralSecurityException if the key is missing, invalid or encrypted
-     */
-    public static PrivateKey key(Path file) throws IOException, GeneralSecurityException {
-        var text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        try (var parser = new PEMParser(new StringReader(text))) {
-            for (var object = parser.readObject(); object != null; object = parser.readObject()) {
+    /** The first private key of a file: PKCS#1, PKCS#8 or SEC1. */
+    public static PrivateKey privateKey(Path file) throws TlsException {
+        try {
+            for (var object : objects(file)) {
                 var key = object instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : object;
                 if (key instanceof PrivateKeyInfo info) return new JcaPEMKeyConverter().getPrivateKey(info);
+                if (key instanceof PEMEncryptedKeyPair || key instanceof PKCS8EncryptedPrivateKeyInfo)
+                    throw new TlsException(file + ": the private key is encrypted; a key without a password is needed");
             }
-        } catch (IOException | DecoderException e) {
-            throw new GeneralSecurityException("invalid private key in " + file + ": " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);
         }
-        throw new GeneralSecurityException("no private key, or an encrypted one, in " + file);
+        throw new TlsException(file + ": holds no private key in PEM format");
+    }
+
+    /** The first public key of a file, or that of its first certificate. */
+    public static PublicKey publicKey(Path file) throws TlsException {
+        try {
+            for (var object : objects(file)) {
+                var key = object instanceof X509CertificateHolder holder ? holder.getSubjectPublicKeyInfo() : object;
+                if (key instanceof SubjectPublicKeyInfo info) return new JcaPEMKeyConverter().getPublicKey(info);
+            }
+        } catch (IOException e) {
+            throw new TlsException(file + ": malformed public key: " + e.getMessage(), e);
+        }
+        throw new TlsException(file + ": holds no public key in PEM format");
+    }
+
+    /** Reads a certificate revocation list in DER format (spec OP-115). */
+    public static X509CRL revocations(Path file) throws TlsException {
+        try {
+            return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(read(file)));
+        } catch (CertificateException | CRLException e) {
+            throw new TlsException(file + ": not a CRL in DER format: " + e.getMessage(), e);
+        }
+    }
+
+    private static String text(Path file) throws TlsException {
+        var text = new String(read(file), StandardCharsets.UTF_8);
+        // The parsers report any other truncated block, but skip an incomplete first line.
+        var lastLine = text.substring(text.lastIndexOf('\n') + 1);
+        if (!lastLine.isEmpty() && "-----BEGIN CERTIFICATE-----".startsWith(lastLine)) {
+            throw new TlsException(file + ": malformed PEM file: the last block is incomplete");
+        }
+        return text;
+    }
+
+    private static List<Object> objects(Path file) throws TlsException {
+        var objects = new ArrayList<>();
+        try (var parser = new PEMParser(new StringReader(text(file)))) {
+            for (var object = parser.readObject(); object != null; object = parser.readObject()) objects.add(object);
+        } catch (IOException | IllegalStateException e) {
+            throw new TlsException(file + ": malformed PEM file: " + e.getMessage(), e);
+        }
+        return objects;
+    }
+
+    /** Reads a whole file. A failure is worded as in etcd. */
+    public static byte[] read(Path file) throws TlsException {
+        try {
+            return Files.readAllBytes(file);
+        } catch (NoSuchFileException e) {
+            throw new TlsException("open " + file + ": no such file or directory", e);
+        } catch (AccessDeniedException e) {
+            throw new TlsException("open " + file + ": permission denied", e);
+        } catch (IOException e) {
+            throw new TlsException("open " + file + ": " + e.getMessage(), e);
+        }
     }
 
     /** Whether the public key accepts a signature of the private key. */

@@ -2,11 +2,11 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import java.util.ArrayList;
-import java.util.Hashtable;
 import java.util.List;
-import javax.naming.Context;
-import javax.naming.NamingException;
-import javax.naming.directory.InitialDirContext;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.TextParseException;
+import org.xbill.DNS.Type;
 
 /** Finds endpoints in the SRV records of a domain. */
 final class SrvDiscovery {
@@ -21,21 +21,14 @@ final class SrvDiscovery {
         return found;
     }
 
-    @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // DNS returns only text; the interface requires a Hashtable
     private static void records(String name, String scheme, List<String> found) {
-        var environment = new Hashtable<String, String>();
-        environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         try {
-            var records = new InitialDirContext(environment)
-                    .getAttributes(name, new String[] {"SRV"})
-                    .get("SRV");
-            for (int i = 0; records != null && i < records.size(); i++) {
-                // priority, weight, port, host
-                var parts = records.get(i).toString().split(" ");
-                found.add(scheme + parts[3].replaceFirst("\\.$", "") + ":" + parts[2]);
-            }
-        } catch (NamingException e) {
-            // there are no such records
+            var records = new Lookup(name, Type.SRV).run();
+            for (int i = 0; records != null && i < records.length; i++)
+                if (records[i] instanceof SRVRecord srv)
+                    found.add(scheme + srv.getTarget().toString(true) + ":" + srv.getPort());
+        } catch (TextParseException e) {
+            throw CommandException.badArguments("invalid domain: " + e.getMessage());
         }
     }
 }

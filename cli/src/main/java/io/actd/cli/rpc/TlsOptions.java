@@ -3,6 +3,7 @@ package io.actd.cli.rpc;
 import io.actd.cli.common.CommandException;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsErrors;
+import io.actd.protocol.TlsException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
@@ -10,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +32,13 @@ public record TlsOptions(
             else if (caFile != null) builder.trustManager(Pem.certificates(caFile));
             if (certificate != null && key != null) {
                 var chain = Pem.certificates(certificate);
-                var own = Pem.key(key);
+                var own = Pem.privateKey(key);
                 if (!Pem.isMatchingPair(own, chain.getFirst().getPublicKey())) {
                     throw CommandException.badArguments(TlsErrors.keyMismatch(key, certificate));
                 }
                 builder.keyManager(own, chain);
             }
-        } catch (GeneralSecurityException e) {
+        } catch (TlsException e) {
             throw new IOException("cannot load certificates: " + e.getMessage(), e);
         }
         return builder.build();

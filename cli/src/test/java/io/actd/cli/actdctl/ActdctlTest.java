@@ -185,7 +185,6 @@ class ActdctlTest {
     void discoverySrv_givesTheEndpointsToInspect() throws Exception {
         int port = URI.create(tool.endpoint()).getPort();
         try (var dns = new SrvServer("_etcd-client", List.of(port))) {
-            System.setProperty("java.naming.provider.url", dns.url());
             var elsewhere = new ActdctlRunner("127.0.0.1:1");
             var found = "http://localhost:" + port;
             assertTrue(elsewhere
@@ -193,8 +192,6 @@ class ActdctlTest {
                     .out()
                     .startsWith(found + ", "));
             assertTrue(elsewhere.run("defrag", "-d", "example.org").out().contains("member[" + found + "]"));
-        } finally {
-            System.clearProperty("java.naming.provider.url");
         }
     }
 

@@ -2,6 +2,7 @@ package io.actd.client;
 
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsErrors;
+import io.actd.protocol.TlsException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -10,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +31,7 @@ final class ReloadingSslContext extends SslContext {
     private List<Object> fingerprint;
     private SslContext context;
 
-    private ReloadingSslContext(Tls tls) throws IOException, GeneralSecurityException {
+    private ReloadingSslContext(Tls tls) throws IOException, TlsException {
         this.tls = tls;
         this.files = Stream.of(tls.trustedCa(), tls.certificate(), tls.key())
                 .filter(Objects::nonNull)
@@ -48,19 +48,19 @@ final class ReloadingSslContext extends SslContext {
             return new ReloadingSslContext(tls != null ? tls : new Tls(null, null, null));
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read certificates: " + e, e);
-        } catch (GeneralSecurityException e) {
+        } catch (TlsException e) {
             throw new IllegalArgumentException("cannot read certificates: " + e.getMessage(), e);
         }
     }
 
-    private static SslContext build(Tls tls) throws IOException, GeneralSecurityException {
+    private static SslContext build(Tls tls) throws IOException, TlsException {
         var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         if (tls.trustedCa() != null) builder.trustManager(Pem.certificates(tls.trustedCa()));
         if (tls.certificate() != null && tls.key() != null) {
-            var key = Pem.key(tls.key());
+            var key = Pem.privateKey(tls.key());
             var chain = Pem.certificates(tls.certificate());
             if (!Pem.isMatchingPair(key, chain.getFirst().getPublicKey()))
-                throw new GeneralSecurityException(TlsErrors.keyMismatch(tls.key(), tls.certificate()));
+                throw new TlsException(TlsErrors.keyMismatch(tls.key(), tls.certificate()));
             builder.keyManager(key, chain);
         }
         return builder.build();
@@ -82,7 +82,7 @@ final class ReloadingSslContext extends SslContext {
                 context = build(tls);
                 fingerprint = now;
             }
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | TlsException e) {
             System.getLogger("io.actd.client")
                     .log(System.Logger.Level.WARNING, "failed to reload certificates: " + files, e);
         }

@@ -1,11 +1,12 @@
 package io.actd.node.aot;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
@@ -15,17 +16,18 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import java.util.concurrent.CountDownLatch;
+import io.grpc.stub.ClientCalls;
+import java.util.ArrayDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC client that sends the training workload to one member. Failures are thrown as {@link IllegalStateException}.
+ * A gRPC client that sends the training workload to one member. Failures are thrown as unchecked exceptions.
  */
 final class TrainingClient implements AutoCloseable {
     private final ManagedChannel channel;
@@ -41,29 +43,23 @@ final class TrainingClient implements AutoCloseable {
 
     /** Watches the range [{@code key}, {@code end}) until the connection closes. */
     void watch(String key, String end) {
-        watch(key, end, 0, new ClientCall.Listener<>() {});
+        watch(key, end, 0);
     }
 
     /** Like {@link #watch(String, String)}, but from revision 1. Blocks until {@code events} events have arrived. */
     void watchHistory(String key, String end, int events) throws InterruptedException {
-        var missing = new AtomicInteger(events);
-        var closeStatus = new AtomicReference<@Nullable Status>();
-        watch(key, end, 1, new ClientCall.Listener<>() {
-            @Override
-            public void onMessage(WatchResponse response) {
-                missing.addAndGet(-response.getEventsCount());
-            }
-
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-                closeStatus.set(status);
-            }
-        });
-        deadline.await("watch catch-up", () -> missing.get() <= 0 || closeStatus.get() != null);
-        if (missing.get() > 0) throw new IllegalStateException("watch was closed: " + closeStatus.get());
+        var received = watch(key, end, 1);
+        deadline.await("watch catch-up", () -> received.get() >= events);
     }
 
-    private void watch(String key, String end, long startRevision, ClientCall.Listener<WatchResponse> listener) {
+    private AtomicInteger watch(String key, String end, long startRevision) {
+        var received = new AtomicInteger();
+        var listener = new ClientCall.Listener<WatchResponse>() {
+            @Override
+            public void onMessage(WatchResponse response) {
+                received.addAndGet(response.getEventsCount());
+            }
+        };
         var call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         call.start(listener, new Metadata());
         call.request(Integer.MAX_VALUE);
@@ -73,6 +69,7 @@ final class TrainingClient implements AutoCloseable {
                         .setRangeEnd(ByteString.copyFromUtf8(end))
                         .setStartRevision(startRevision))
                 .build());
+        return received;
     }
 
     /** Adds a voting member and returns its ID. */
@@ -90,65 +87,26 @@ final class TrainingClient implements AutoCloseable {
     }
 
     /** Sends {@code count} requests, {@code inFlight} at a time, waits for all responses and returns the last one. */
-    <Q extends Message, A extends Message> A call(
-            MethodDescriptor<Q, A> method, IntFunction<Q> request, int count, int inFlight)
+    <Q, A> A call(MethodDescriptor<Q, A> method, IntFunction<Q> request, int count, int inFlight)
             throws InterruptedException {
-        var series = new CallBatch<>(method, request, count);
-        for (int i = 0; i < inFlight; i++) series.next();
-        return series.await();
+        var options = CallOptions.DEFAULT.withWaitForReady();
+        var running = new ArrayDeque<Future<A>>();
+        try {
+            for (int sent = 0; ; ) {
+                while (sent < count && running.size() < inFlight)
+                    running.add(ClientCalls.futureUnaryCall(channel.newCall(method, options), request.apply(sent++)));
+                var response = running.remove().get(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
+                if (sent == count && running.isEmpty()) return response;
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IllegalStateException(method.getFullMethodName() + " failed: " + e, e);
+        }
     }
 
-    private final class CallBatch<Q extends Message, A extends Message> {
-        private final MethodDescriptor<Q, A> method;
-        private final IntFunction<Q> request;
-        private final int count;
-        private final AtomicInteger sent = new AtomicInteger();
-        private final CountDownLatch responses;
-        private final AtomicReference<@Nullable A> lastResponse = new AtomicReference<>();
-        private volatile @Nullable Status failure;
-
-        CallBatch(MethodDescriptor<Q, A> method, IntFunction<Q> request, int count) {
-            this.method = method;
-            this.request = request;
-            this.count = count;
-            this.responses = new CountDownLatch(count);
-        }
-
-        void next() {
-            int number = sent.getAndIncrement();
-            if (number >= count) return;
-            var call = channel.newCall(method, CallOptions.DEFAULT.withWaitForReady());
-            call.start(
-                    new ClientCall.Listener<>() {
-                        @Override
-                        public void onMessage(A response) {
-                            lastResponse.set(response);
-                        }
-
-                        @Override
-                        public void onClose(Status status, Metadata trailers) {
-                            if (status.isOk()) {
-                                responses.countDown();
-                                next();
-                            } else {
-                                failure = status;
-                                while (responses.getCount() > 0) responses.countDown();
-                            }
-                        }
-                    },
-                    new Metadata());
-            call.request(2);
-            call.sendMessage(request.apply(number));
-            call.halfClose();
-        }
-
-        A await() throws InterruptedException {
-            boolean inTime = responses.await(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
-            var response = lastResponse.get();
-            if (!inTime || failure != null || response == null)
-                throw new IllegalStateException(method.getFullMethodName() + " failed or timed out: " + failure);
-            return response;
-        }
+    /** Reads a RangeStream to its end. */
+    void stream(RangeRequest request) {
+        var stub = KVGrpc.newBlockingStub(channel).withDeadlineAfter(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
+        stub.rangeStream(request).forEachRemaining(chunk -> {});
     }
 
     @Override

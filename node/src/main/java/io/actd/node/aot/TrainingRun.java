@@ -8,6 +8,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public final class TrainingRun {
         try (var trained = new TrainingMember("m1", args[0], workDir, args[2], deadline);
                 var peer = new TrainingMember("m2", args[0], workDir, "-XX:TieredStopAtLevel=1", deadline)) {
             runWorkload(trained, peer);
-        } catch (IllegalStateException | UncheckedIOException e) {
+        } catch (IllegalStateException | StatusRuntimeException | UncheckedIOException e) {
             System.err.println(e.getMessage());
             System.exit(1);
         }
@@ -69,7 +70,7 @@ public final class TrainingRun {
                     late.watchHistory("training/", "training0", LONG_PHASE_REQUESTS);
                 }
             }
-            client.call(KVGrpc.getRangeStreamMethod(), TrainingRun::range, SHORT_PHASE_REQUESTS / 10, 1);
+            for (int i = 0; i < SHORT_PHASE_REQUESTS / 10; i++) client.stream(range(i));
             for (int i = 0; i < SHORT_PHASE_REQUESTS / 4; i++) {
                 try (var shortLived = trained.connect()) {
                     if (i % 2 == 0) shortLived.watch("json", "jsoo");

@@ -184,12 +184,7 @@ final class NodeConfigReader {
         var domain = flags.text("discovery-srv");
         // A member that has a WAL restarts without DNS.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
-        return SrvRecords.initialMembers(
-                System.getProperty("java.naming.provider.url", "dns:"),
-                domain,
-                flags.text("discovery-srv-name"),
-                name,
-                own);
+        return SrvRecords.initialMembers(domain, flags.text("discovery-srv-name"), name, own);
     }
 
     private static Duration orDefault(Duration given, Duration defaultValue) {

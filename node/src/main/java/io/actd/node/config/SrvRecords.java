@@ -3,55 +3,43 @@ package io.actd.node.config;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.naming.NamingException;
-import javax.naming.directory.InitialDirContext;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
 
-/**
- * Discovers the initial members from DNS SRV records (spec OP-50). The JDK queries DNS through JNDI; only strings are
- * read from it.
- */
-@SuppressWarnings({"BanJNDI", "JdkObsolete"})
+/** Discovers the initial members from DNS SRV records (spec OP-50). */
 final class SrvRecords {
-    private static final String FACTORY = "com.sun.jndi.dns.DnsContextFactory";
 
-    private final InitialDirContext dns;
-
-    private SrvRecords(String servers) throws NamingException {
-        var settings = new Hashtable<String, String>();
-        settings.put("java.naming.factory.initial", FACTORY);
-        settings.put("java.naming.provider.url", servers);
-        this.dns = new InitialDirContext(settings);
-    }
+    private SrvRecords() {}
 
     /**
      * Returns peer URLs by member name. Only this member's name is known; the other members are numbered.
      *
-     * @param servers {@code dns:} for the system's resolvers, or {@code dns://host:port}
      * @param suffix the suffix of the service name, or empty
      * @param ownUrls this member's peer URLs
      */
-    static Map<String, List<Url>> initialMembers(
-            String servers, String domain, String suffix, String name, List<Url> ownUrls) throws ConfigException {
+    static Map<String, List<Url>> initialMembers(String domain, String suffix, String name, List<Url> ownUrls)
+            throws ConfigException {
         var service = suffix.isEmpty() ? "" : "-" + suffix;
         var urls = new ArrayList<Url>();
         var failures = new ArrayList<String>();
         for (var scheme : List.of("https", "http")) {
             var queryName = "_etcd-server" + (scheme.equals("https") ? "-ssl" : "") + service + "._tcp." + domain;
             try {
-                urls.addAll(new SrvRecords(servers).urls(queryName, scheme));
-            } catch (NamingException | BadValueException e) {
+                urls.addAll(urls(queryName, scheme));
+            } catch (IOException | BadValueException e) {
                 failures.add(queryName + ": " + e.getMessage());
             }
         }
@@ -73,18 +61,14 @@ final class SrvRecords {
         return initialMembers;
     }
 
-    /** A record is {@code priority weight port host.}. */
-    private List<Url> urls(String queryName, String scheme) throws NamingException, BadValueException {
-        var records = dns.getAttributes(queryName, new String[] {"SRV"}).get("SRV");
-        var texts = new ArrayList<String>();
-        for (int i = 0; records != null && i < records.size(); i++) {
-            var parts = records.get(i).toString().split(" ");
-            texts.add(scheme + "://" + parts[3].replaceAll("\\.$", "") + ":" + parts[2]);
-        }
-        Collections.sort(texts);
-        var urls = new ArrayList<Url>();
-        for (var text : texts) urls.add(Url.parse(text));
-        return urls;
+    private static List<Url> urls(String queryName, String scheme) throws IOException, BadValueException {
+        var lookup = new Lookup(queryName, Type.SRV);
+        lookup.setCache(null);
+        if (lookup.run() == null) throw new IOException(lookup.getErrorString());
+        return Url.parseList(Stream.of(lookup.getAnswers())
+                .map(SRVRecord.class::cast)
+                .map(srv -> scheme + "://" + srv.getTarget().toString(true) + ":" + srv.getPort())
+                .collect(Collectors.joining(",")));
     }
 
     private static Stream<Object> addresses(Url url) {

@@ -1,7 +1,8 @@
 package io.actd.node.flag;
 
+import com.google.common.base.Enums;
+import io.actd.protocol.api.LeaseCheckpoint;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -23,12 +24,6 @@ public enum FeatureGate {
     public enum Stage {
         ALPHA,
         BETA
-    }
-
-    private static final Map<String, FeatureGate> BY_NAME = new HashMap<>();
-
-    static {
-        for (var gate : values()) BY_NAME.put(gate.name(), gate);
     }
 
     private final boolean defaultValue;
@@ -64,7 +59,7 @@ public enum FeatureGate {
             } else if (name.equals("AllBeta")) {
                 stages.put(Stage.BETA, on);
             } else {
-                var gate = BY_NAME.get(name);
+                var gate = Enums.getIfPresent(FeatureGate.class, name).orNull();
                 if (gate == null) throw new BadValueException("unrecognized feature gate: " + name);
                 named.put(gate, on);
             }

@@ -1,8 +1,7 @@
 package io.actd.node.flag;
 
-import java.io.BufferedReader;
+import com.google.common.io.Resources;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,32 +48,23 @@ public final class FlagTable {
         record Removed(String name) implements Name {}
     }
 
-    private final Map<String, List<Flag>> groups;
-    private final Map<String, Flag> flags;
-    private final Map<String, Name> names;
-
-    private FlagTable(Map<String, List<Flag>> groups, Map<String, Flag> flags, Map<String, Name> names) {
-        this.groups = groups;
-        this.flags = flags;
-        this.names = names;
-    }
+    private final Map<String, List<Flag>> groups = new LinkedHashMap<>();
+    private final Map<String, Flag> flags = new LinkedHashMap<>();
+    private final Map<String, Name> names = new LinkedHashMap<>();
 
     /** Parses the {@code flags.table} resource. */
     public static FlagTable load() {
-        var in = Objects.requireNonNull(FlagTable.class.getResourceAsStream("flags.table"));
-        try (var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-            return read(reader);
+        try {
+            var resource = Resources.getResource(FlagTable.class, "flags.table");
+            return new FlagTable(Resources.readLines(resource, StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static FlagTable read(BufferedReader reader) throws IOException {
-        var groups = new LinkedHashMap<String, List<Flag>>();
-        var flags = new LinkedHashMap<String, Flag>();
-        var names = new LinkedHashMap<String, Name>();
+    private FlagTable(List<String> lines) {
         var group = new ArrayList<Flag>();
-        for (var line = reader.readLine(); line != null; line = reader.readLine()) {
+        for (var line : lines) {
             if (line.isBlank() || line.startsWith("#")) continue;
             if (line.startsWith("[")) {
                 group = new ArrayList<>();
@@ -89,7 +79,6 @@ public final class FlagTable {
                 names.put(flag.name(), new Name.Current(flag));
             }
         }
-        return new FlagTable(groups, flags, names);
     }
 
     private static Flag flag(String line) {

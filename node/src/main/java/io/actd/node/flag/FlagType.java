@@ -31,24 +31,9 @@ public record FlagType(Kind kind, List<String> choices) {
 
     /** Reads the notation of {@code flags.table}. */
     static FlagType of(String notation) {
-        return switch (notation) {
-            case "string" -> new FlagType(Kind.STRING, List.of());
-            case "bool" -> new FlagType(Kind.BOOL, List.of());
-            case "int" -> new FlagType(Kind.INT, List.of());
-            case "uint" -> new FlagType(Kind.UINT, List.of());
-            case "float" -> new FlagType(Kind.FLOAT, List.of());
-            case "duration" -> new FlagType(Kind.DURATION, List.of());
-            case "urls" -> new FlagType(Kind.URLS, List.of());
-            case "url-map" -> new FlagType(Kind.URL_MAP, List.of());
-            case "list" -> new FlagType(Kind.LIST, List.of());
-            case "gates" -> new FlagType(Kind.GATES, List.of());
-            default -> {
-                if (!notation.startsWith("choice(")) throw new IllegalArgumentException("type " + notation);
-                yield new FlagType(
-                        Kind.CHOICE,
-                        List.of(notation.substring(7, notation.length() - 1).split(",")));
-            }
-        };
+        var words = List.of(notation.split("[(,)]"));
+        var kind = Kind.valueOf(words.getFirst().toUpperCase(Locale.ROOT).replace('-', '_'));
+        return new FlagType(kind, words.subList(1, words.size()));
     }
 
     /**

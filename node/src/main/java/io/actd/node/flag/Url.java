@@ -32,15 +32,14 @@ public record Url(String scheme, String host, String port, String text) {
         }
         var rest = text.substring(schemeEnd + 3);
         if (scheme.startsWith("unix")) return new Url(scheme, rest, "", text);
-        var end = endOfAuthority(rest);
-        var authority = rest.substring(0, end);
+        var authority = rest.split("[/?#]", 2)[0];
         var colon = authority.lastIndexOf(':');
         var host = colon < 0 ? authority : authority.substring(0, colon);
         var bracketed = host.startsWith("[") && host.endsWith("]");
         if (colon < 0 || (!bracketed && host.contains(":")) || !isPort(authority.substring(colon + 1))) {
             throw new BadValueException("URL address does not have the form \"host:port\": " + text);
         }
-        if (end < rest.length()) throw new BadValueException("URL must not contain a path: " + text);
+        if (!authority.equals(rest)) throw new BadValueException("URL must not contain a path: " + text);
         return new Url(
                 scheme, bracketed ? host.substring(1, host.length() - 1) : host, authority.substring(colon + 1), text);
     }
@@ -86,13 +85,6 @@ public record Url(String scheme, String host, String port, String text) {
     /** Returns the TCP port. Not defined for Unix URLs. */
     public int portNumber() {
         return Integer.parseInt(port);
-    }
-
-    private static int endOfAuthority(String rest) {
-        for (var i = 0; i < rest.length(); i++) {
-            if ("/?#".indexOf(rest.charAt(i)) >= 0) return i;
-        }
-        return rest.length();
     }
 
     private static boolean isPort(String text) {

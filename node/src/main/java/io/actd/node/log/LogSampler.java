@@ -18,9 +18,16 @@ final class LogSampler extends Filter<ILoggingEvent> {
     private final AtomicLongArray second = new AtomicLongArray(SLOTS);
     private final AtomicIntegerArray count = new AtomicIntegerArray(SLOTS);
 
+    private final boolean fatalOnly;
+
+    LogSampler(boolean fatalOnly) {
+        this.fatalOnly = fatalOnly;
+    }
+
     @Override
     public FilterReply decide(ILoggingEvent event) {
         if (LogLevels.isFatal(event)) return FilterReply.NEUTRAL;
+        if (fatalOnly) return FilterReply.DENY;
         var slot = Math.floorMod(
                 event.getMessage().hashCode() * 31 + event.getLevel().toInt(), SLOTS);
         var now = event.getTimeStamp() / 1000;

@@ -5,15 +5,14 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.core.encoder.Encoder;
-import ch.qos.logback.core.filter.Filter;
-import ch.qos.logback.core.spi.FilterReply;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import org.slf4j.LoggerFactory;
@@ -68,18 +67,16 @@ public final class Logging {
 
     private static OutputStreamAppender<ILoggingEvent> appender(
             LoggerContext context, String output, OutputStream stream, LogSettings settings) {
-        Encoder<ILoggingEvent> encoder = settings.console() ? new ConsoleEncoder() : new JsonEncoder();
-        if (output.equals(LogSettings.JOURNAL) && JournalEncoder.isStandardErrorTheJournal()) {
-            encoder = new JournalEncoder(encoder);
-        }
+        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
+        encoder.setLayout(new LogLayout(settings.console(), output));
+        encoder.setCharset(StandardCharsets.UTF_8);
         encoder.setContext(context);
         encoder.start();
         var appender = new OutputStreamAppender<ILoggingEvent>();
         appender.setContext(context);
         appender.setEncoder(encoder);
         appender.setOutputStream(stream);
-        if (LogLevels.isFatalOnly(settings.level())) appender.addFilter(new OnlyFatal());
-        var sampler = new LogSampler();
+        var sampler = new LogSampler(LogLevels.isFatalOnly(settings.level()));
         sampler.start();
         appender.addFilter(sampler);
         appender.start();
@@ -110,12 +107,5 @@ public final class Logging {
 
         @Override
         public void close() {}
-    }
-
-    private static final class OnlyFatal extends Filter<ILoggingEvent> {
-        @Override
-        public FilterReply decide(ILoggingEvent event) {
-            return LogLevels.isFatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
-        }
     }
 }

@@ -5,10 +5,8 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.mvcc.OperationCounters;
 import io.actd.persistence.state.MemberIds;
-import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,31 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberGauges {
     private final MetricRegistry registry;
-    private final PeerGauges peers;
-    private final AlarmGauges alarms;
-    private final MemoryGauges memory;
-    private final QuotaGauges quotas;
     private final AtomicReference<@Nullable MemberApi> member = new AtomicReference<>();
-
-    private volatile @Nullable GaugeDataPoint exportedVersion;
 
     MemberGauges(MetricRegistry registry, NodeConfig config) {
         this.registry = registry;
-        this.peers = new PeerGauges(registry);
-        this.alarms = new AlarmGauges(registry);
-        this.memory = new MemoryGauges(registry);
-        this.quotas = new QuotaGauges(registry);
         registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
                 .set((double) config.storage().quota().backendBytes());
-        registry.gauges(
-                        "etcd_server_version",
-                        "The etcd version that this server is compatible with.",
-                        "server_version")
-                .with(Version.ETCD)
-                .set(1);
-        registry.gauges("etcd_server_go_version", "The Java version.", "server_go_version")
-                .with("java" + Runtime.version().feature())
-                .set(1);
+        registry.info(
+                "etcd_server_version",
+                "The etcd version that this server is compatible with.",
+                "server_version",
+                Version.ETCD);
         var gates =
                 registry.gauges("etcd_server_feature_enabled", "Whether the feature gate is enabled.", "name", "stage");
         config.gates()
@@ -62,23 +46,25 @@ final class MemberGauges {
                 "Whether this member is the leader.",
                 m -> m.status().isLeader() ? 1 : 0);
         registerGauge("etcd_server_is_learner", "Whether this member is a learner.", MemberGauges::isLearner);
-        registerGauge("etcd_server_proposals_committed_total", "Commit index.", m ->
-                (double) m.status().commitIndex());
-        registerGauge("etcd_server_proposals_applied_total", "Applied index.", m ->
-                (double) m.state().appliedIndex());
+        registerGauge("etcd_server_proposals_committed_total", "Commit index.", m -> m.status()
+                .commitIndex());
+        registerGauge("etcd_server_proposals_applied_total", "Applied index.", m -> m.state()
+                .appliedIndex());
         registerGauge("etcd_server_proposals_pending", "Proposals waiting for commit.", MemberApi::pendingProposals);
     }
 
     private void registerRequestIdGauges() {
-        registerGauge("actd_request_id_table_bytes", "Size of the results that are kept for retries.", m ->
-                (double) m.state().requests().sizeBytes());
+        registerGauge("actd_request_id_table_bytes", "Size of the results that are kept for retries.", m -> m.state()
+                .requests()
+                .sizeBytes());
         registry.counter(
-                "actd_request_id_replays_total", "Retries that got the result of an earlier attempt.", fromMember(m ->
-                        (double) m.state().requests().replays()));
+                "actd_request_id_replays_total",
+                "Retries that got the result of an earlier attempt.",
+                fromMember(m -> m.state().requests().replays()));
         registry.counter(
                 "actd_request_id_rejections_total",
                 "Request IDs that were too old, in the future or reused.",
-                fromMember(m -> (double) m.state().requests().rejections()));
+                fromMember(m -> m.state().requests().rejections()));
     }
 
     private void registerStoreGauges() {
@@ -86,21 +72,30 @@ final class MemberGauges {
         registerCounter("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
         registerCounter("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
         registerCounter("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
-        registerGauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Total size of the keys and values put.", m ->
-                (double) m.state().store().operations().putBytes());
-        registerGauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m ->
-                (double) m.state().maintenance().dbSizeBytes());
-        registerGauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the store that is logically in use.", m ->
-                (double) m.state().maintenance().dbSizeInUseBytes());
+        registerGauge(
+                "etcd_debugging_mvcc_total_put_size_in_bytes",
+                "Total size of the keys and values put.",
+                m -> m.state().store().operations().putBytes());
+        registerGauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m -> m.state()
+                .maintenance()
+                .dbSizeBytes());
+        registerGauge(
+                "etcd_mvcc_db_total_size_in_use_in_bytes",
+                "Size of the store that is logically in use.",
+                m -> m.state().maintenance().dbSizeInUseBytes());
         registry.gauge("etcd_mvcc_db_open_read_transactions", "Always 0: reads do not open backend transactions.");
-        registerGauge("etcd_debugging_mvcc_keys_total", "Live keys.", m ->
-                (double) m.state().store().keyCount());
-        registerGauge("etcd_debugging_mvcc_current_revision", "Current revision.", m ->
-                (double) m.state().store().revision());
-        registerGauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m ->
-                (double) m.state().store().compactedRevision());
-        registerGauge("etcd_debugging_auth_revision", "Current auth revision.", m ->
-                (double) m.state().auth().revision());
+        registerGauge("etcd_debugging_mvcc_keys_total", "Live keys.", m -> m.state()
+                .store()
+                .keyCount());
+        registerGauge("etcd_debugging_mvcc_current_revision", "Current revision.", m -> m.state()
+                .store()
+                .revision());
+        registerGauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", m -> m.state()
+                .store()
+                .compactedRevision());
+        registerGauge("etcd_debugging_auth_revision", "Current auth revision.", m -> m.state()
+                .auth()
+                .revision());
         registry.gauge("etcd_debugging_mvcc_pending_events_total", "Always 0: pending watch events are not counted.");
         registry.histogram(
                 "etcd_snap_fsync_duration_seconds",
@@ -111,50 +106,28 @@ final class MemberGauges {
     /** Binds the gauges to the running member. */
     void bind(MemberApi running) {
         member.set(running);
-        registry.gauges("etcd_server_id", "ID of this member.", "server_id")
-                .with(MemberIds.hex(running.memberId()))
-                .set(1);
-        var versions = registry.gauges("etcd_cluster_version", "Version of the cluster.", "cluster_version");
-        registry.beforeScrape(() -> updateVersion(running, versions));
-        registry.beforeScrape(() -> peers.update(running));
-        registry.beforeScrape(() -> alarms.update(running));
-        registry.beforeScrape(() -> memory.update(running.memory()));
-        registry.beforeScrape(() -> quotas.update(running.state().quotas()));
+        registry.info("etcd_server_id", "ID of this member.", "server_id", MemberIds.hex(running.memberId()));
+        new StateGauges(registry).register(running);
     }
 
-    /**
-     * Reports 1 for the current cluster version and 0 for earlier ones. The version is decided after startup and can
-     * change (spec operations.md §8.1).
-     */
-    private void updateVersion(MemberApi running, MetricFamily<GaugeDataPoint> versions) {
-        var full = running.state().members().clusterVersion();
-        if (full == null) return;
-        var minor = full.substring(0, full.lastIndexOf('.'));
-        var gauge = versions.with(minor);
-        if (gauge.equals(exportedVersion)) return;
-        if (exportedVersion != null) exportedVersion.set(0);
-        gauge.set(1);
-        exportedVersion = gauge;
-    }
-
-    private static double isLearner(MemberApi member) {
+    private static long isLearner(MemberApi member) {
         var self = member.state().members().find(member.memberId());
         return self != null && self.getIsLearner() ? 1 : 0;
     }
 
     private void registerCounter(String name, String help, ToLongFunction<OperationCounters> count) {
-        registry.counter(name, help, fromMember(m ->
-                (double) count.applyAsLong(m.state().store().operations())));
+        registry.counter(
+                name, help, fromMember(m -> count.applyAsLong(m.state().store().operations())));
     }
 
-    private void registerGauge(String name, String help, ToDoubleFunction<MemberApi> read) {
+    private void registerGauge(String name, String help, ToLongFunction<MemberApi> read) {
         registry.gauge(name, help, fromMember(read));
     }
 
-    private DoubleSupplier fromMember(ToDoubleFunction<MemberApi> read) {
+    private DoubleSupplier fromMember(ToLongFunction<MemberApi> read) {
         return () -> {
             var running = member.get();
-            return running == null ? 0 : read.applyAsDouble(running);
+            return running == null ? 0 : (double) read.applyAsLong(running);
         };
     }
 }

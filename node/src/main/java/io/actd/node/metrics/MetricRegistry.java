@@ -16,6 +16,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusProtobufWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
@@ -24,7 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
 
@@ -44,7 +45,6 @@ final class MetricRegistry {
     private static final Pattern ZERO_FRACTION = Pattern.compile("(?md)\\.0(?:$|(?=\"})(?<=le=\"\\d{1,7}\\.0))");
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
-    private final List<Runnable> updates = new CopyOnWriteArrayList<>();
 
     CounterDataPoint counter(String name, String help) {
         return counters(name, help).with();
@@ -77,10 +77,15 @@ final class MetricRegistry {
 
     /** A counter that is read at each scrape; its name ends with {@code _total}. */
     void counter(String name, String help, DoubleSupplier source) {
+        counters(name, help, List.of(), series -> series.call(source.getAsDouble()));
+    }
+
+    void counters(String name, String help, List<String> labels, Consumer<CounterWithCallback.Callback> source) {
         CounterWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(value -> value.call(source.getAsDouble()))
+                .labelNames(labels.toArray(String[]::new))
+                .callback(source)
                 .register(registry);
     }
 
@@ -100,11 +105,21 @@ final class MetricRegistry {
 
     /** A gauge that is read at each scrape; the source may be slow, but must not fail. */
     void gauge(String name, String help, DoubleSupplier source) {
+        gauges(name, help, List.of(), series -> series.call(source.getAsDouble()));
+    }
+
+    void gauges(String name, String help, List<String> labels, Consumer<GaugeWithCallback.Callback> source) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(value -> value.call(source.getAsDouble()))
+                .labelNames(labels.toArray(String[]::new))
+                .callback(source)
                 .register(registry);
+    }
+
+    /** A gauge that is always 1, and carries its information in a label. */
+    void info(String name, String help, String label, String value) {
+        gauges(name, help, label).with(value).set(1);
     }
 
     DistributionDataPoint histogram(String name, String help, HistogramBuckets buckets) {
@@ -124,13 +139,12 @@ final class MetricRegistry {
         return new MetricFamily<>(histogram, DISCARDED_HISTOGRAM);
     }
 
-    /** Runs the action before each scrape. */
-    void beforeScrape(Runnable action) {
-        updates.add(action);
+    /** Adds the {@code process_} metrics of the Prometheus client. */
+    void registerProcessMetrics() {
+        ProcessMetrics.builder().register(registry);
     }
 
     byte[] scrape(Format format) {
-        updates.forEach(Runnable::run);
         return switch (format) {
             case TEXT ->
                 asEtcd(new String(encode(PrometheusTextFormatWriter.create()), UTF_8))

@@ -1,5 +1,6 @@
 package io.actd.node.metrics;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMetrics;
@@ -8,6 +9,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.dns.DnsMetrics;
 import io.actd.node.health.CheckMetrics;
 import io.actd.node.tracing.Tracing;
+import java.lang.management.ManagementFactory;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,27 @@ public final class NodeMetrics {
                 config.observability().slowUnaryRequest(),
                 tracing);
         gauges = new MemberGauges(registry, config);
-        ProcessMetrics.register(registry);
+        registry.registerProcessMetrics();
+        registerGoRuntime();
+    }
+
+    /** Exports the JVM's figures under the names that etcd's dashboards query (spec operations.md §8.5). */
+    private void registerGoRuntime() {
+        var jvm = Runtime.getRuntime();
+        DoubleSupplier threads = () -> ManagementFactory.getThreadMXBean().getThreadCount();
+        DoubleSupplier heapUsed = () -> (double) (jvm.totalMemory() - jvm.freeMemory());
+        registry.gauge("go_goroutines", "Live JVM threads.", threads);
+        registry.gauge("go_threads", "Live JVM threads.", threads);
+        registry.gauge("go_memstats_alloc_bytes", "Heap in use.", heapUsed);
+        registry.gauge("go_memstats_heap_inuse_bytes", "Heap in use.", heapUsed);
+        registry.gauge("go_memstats_sys_bytes", "Heap committed by the JVM.", jvm::totalMemory);
+        var version = "java" + Runtime.version().feature();
+        registry.info("go_info", "The Java version.", "version", version);
+        registry.info("etcd_server_go_version", "The Java version.", "server_go_version", version);
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os) {
+            registry.gauge("os_fd_used", "Open file descriptors.", os::getOpenFileDescriptorCount);
+            registry.gauge("os_fd_limit", "Limit of file descriptors.", os::getMaxFileDescriptorCount);
+        }
     }
 
     /** Returns the recorder for the member's actors. */

@@ -1,5 +1,7 @@
 package io.actd.node.server;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.ConfigException;
@@ -17,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -126,11 +127,7 @@ final class DataDir {
 
     private static void setAside(Path files) throws IOException {
         var aside = files.resolveSibling(files.getFileName() + REPLACED);
-        if (Files.exists(aside)) {
-            try (var old = Files.walk(aside)) {
-                for (var file : old.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
-            }
-        }
+        if (Files.exists(aside)) MoreFiles.deleteRecursively(aside, RecursiveDeleteOption.ALLOW_INSECURE);
         if (!Files.exists(files)) return;
         Files.move(files, aside);
         log.atWarn()
@@ -141,13 +138,9 @@ final class DataDir {
     /**
      * Rejects flags that contradict a restore. Once the member has served clients, they are ignored as on any restart.
      */
-    static void checkRestored(Disk disk, NodeConfig config) throws StartupException {
+    static void checkRestored(Disk disk, NodeConfig config) throws ConfigException {
         var restored = MarkerFile.RESTORED.read(disk, config.dataDir());
-        try {
-            if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
-        } catch (ConfigException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
+        if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
     }
 
     /** Returns the metadata of the WAL if one exists, in which case this is a restart (spec OP-32, OP-37). */

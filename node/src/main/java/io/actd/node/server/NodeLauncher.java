@@ -11,6 +11,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.protocol.TlsException;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
@@ -53,13 +54,17 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var shutdownThread = new ShutdownThread();
         try {
             return attempt(config, rejoin, shutdownThread);
+        } catch (ConfigException | DiscoveryException | TlsException e) {
+            shutdownThread.close().join();
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         } catch (Throwable failure) {
             shutdownThread.close().join();
             throw failure;
         }
     }
 
-    private Node attempt(NodeConfig given, boolean rejoin, ShutdownThread shutdownThread) throws StartupException {
+    private Node attempt(NodeConfig given, boolean rejoin, ShutdownThread shutdownThread)
+            throws StartupException, ConfigException, DiscoveryException, TlsException {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), shutdownThread);
@@ -73,7 +78,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
         StartMode mode = wal.isPresent()
                 ? new StartMode.Restart(wal.get())
-                : new StartMode.Fresh(initialCluster(config), rejoin);
+                : new StartMode.Fresh(InitialCluster.of(config), rejoin);
         var node = new Node(config, security, failpoints, host, shutdownThread);
         node.startUp(mode, () -> launch(given));
         return node;
@@ -93,21 +98,17 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     private static boolean hasPeers(NodeConfig config) {
         try {
             return !InitialCluster.of(withDiscoveredMembers(config)).peerUrls().isEmpty();
-        } catch (ConfigException | StartupException e) {
+        } catch (ConfigException | DiscoveryException e) {
             return false; // the bootstrap flags are validated only on the first start
         }
     }
 
     /** Adds the initial members from the discovery service, if one is configured. Blocks until all have registered. */
-    private static NodeConfig withDiscoveredMembers(NodeConfig config) throws StartupException {
+    private static NodeConfig withDiscoveredMembers(NodeConfig config) throws DiscoveryException {
         var flags = config.bootstrap().discovery();
         if (flags.isEmpty()) return config;
-        try {
-            return config.withInitialMembers(Discovery.initialMembers(
-                    flags.get(), config.name(), config.urls().advertisedPeers()));
-        } catch (DiscoveryException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
+        return config.withInitialMembers(Discovery.initialMembers(
+                flags.get(), config.name(), config.urls().advertisedPeers()));
     }
 
     private static void checkPorts(NodeConfig.Urls places) throws StartupException {
@@ -122,13 +123,5 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         PortCheck.check(places.http());
         PortCheck.check(places.metrics());
         PortCheck.check(places.management());
-    }
-
-    private static InitialCluster initialCluster(NodeConfig config) throws StartupException {
-        try {
-            return InitialCluster.of(config);
-        } catch (ConfigException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
     }
 }

@@ -10,9 +10,9 @@ import io.actd.node.flag.Url;
 import io.actd.node.log.AuditFile;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsContext;
-import io.actd.node.tls.TlsException;
 import io.actd.node.tls.TlsSettings;
 import io.actd.node.tls.TokenKeys;
+import io.actd.protocol.TlsException;
 import io.actd.protocol.api.Member;
 import java.io.IOException;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthCo
     private static final Logger log = LoggerFactory.getLogger(Security.class);
 
     /** Loads all files, or generates self-signed certificates in the data directory, which must exist (spec OP-116). */
-    static Security open(NodeConfig config) throws StartupException {
+    static Security open(NodeConfig config) throws StartupException, TlsException {
         var nodeUrls = config.urls();
         var clientUrls = Stream.of(nodeUrls.clients(), nodeUrls.http(), nodeUrls.metrics())
                 .flatMap(List::stream)
@@ -65,32 +65,24 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthCo
         }
     }
 
-    private static AuthConfig auth(AuthSettings auth) throws StartupException {
-        try {
-            var jwt = auth.jwt().orElse(null);
-            TokenProvider tokens = jwt != null
-                    ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.ttl())
-                    : auth.simpleTokenTtl()
-                            .<TokenProvider>map(TokenProvider.Simple::new)
-                            .orElse(TokenProvider.None.INSTANCE);
-            return new AuthConfig(tokens, auth.certificates(), auth.bcryptCost());
-        } catch (TlsException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
+    private static AuthConfig auth(AuthSettings auth) throws TlsException {
+        var jwt = auth.jwt().orElse(null);
+        TokenProvider tokens = jwt != null
+                ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.ttl())
+                : auth.simpleTokenTtl()
+                        .<TokenProvider>map(TokenProvider.Simple::new)
+                        .orElse(TokenProvider.None.INSTANCE);
+        return new AuthConfig(tokens, auth.certificates(), auth.bcryptCost());
     }
 
     private static Optional<TlsContext> open(NodeConfig config, String side, TlsSettings settings, List<Url> urls)
-            throws StartupException {
+            throws TlsException {
         var secure = urls.stream()
                 .filter(Url::secure)
                 .map(url -> url.unix() ? "localhost" : url.host())
                 .toList();
         if (secure.isEmpty()) return Optional.empty();
-        try {
-            return Optional.of(context(config, side, settings, secure));
-        } catch (TlsException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
-        }
+        return Optional.of(context(config, side, settings, secure));
     }
 
     private static TlsContext context(NodeConfig config, String side, TlsSettings settings, List<String> hosts)

@@ -1,6 +1,7 @@
 package io.actd.node.tls;
 
 import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -23,9 +24,8 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
 
     /** Reads both files, and checks that the key matches the certificate and that the certificate has not expired. */
     static KeyMaterial read(TlsSettings.KeyFiles files) throws TlsException {
-        var chain =
-                PemFiles.certificates(files.certificate()).stream().distinct().toList();
-        var key = PemFiles.privateKey(files.key());
+        var chain = Pem.certificates(files.certificate()).stream().distinct().toList();
+        var key = Pem.privateKey(files.key());
         var own = chain.getFirst();
         if (!Pem.isMatchingPair(key, own.getPublicKey())) {
             throw new TlsException(

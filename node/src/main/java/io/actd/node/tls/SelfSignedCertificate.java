@@ -1,6 +1,8 @@
 package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
+import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -68,10 +70,7 @@ public final class SelfSignedCertificate {
     }
 
     private static boolean isValid(TlsSettings.KeyFiles files) throws TlsException {
-        return PemFiles.certificates(files.certificate())
-                .getFirst()
-                .getNotAfter()
-                .after(new Date());
+        return Pem.certificates(files.certificate()).getFirst().getNotAfter().after(new Date());
     }
 
     private static X509CertificateHolder certificate(KeyPair keys, Collection<String> hosts, int years)

@@ -2,6 +2,8 @@ package io.actd.node.tls;
 
 import com.google.common.base.Suppliers;
 import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
@@ -106,12 +108,12 @@ public final class TlsContext {
 
     private List<X509Certificate> trustedCa() throws TlsException {
         var file = settings.trust().trustedCa();
-        return file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
+        return file.isPresent() ? Pem.certificates(file.get()) : List.of();
     }
 
     private @Nullable X509CRL revocations() throws TlsException {
         return settings.trust().crl().isPresent()
-                ? PemFiles.revocations(settings.trust().crl().get())
+                ? Pem.revocations(settings.trust().crl().get())
                 : null;
     }
 

@@ -1,6 +1,8 @@
 package io.actd.node.tls;
 
 import io.actd.grpc.auth.JwtTokenProvider;
+import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Key;
@@ -37,14 +39,14 @@ public final class TokenKeys {
         Key signing;
         Key verifying;
         if (method.startsWith("HS")) {
-            signing = secret(PemFiles.read(file), Integer.parseInt(method.substring(2)) / 8);
+            signing = secret(Pem.read(file), Integer.parseInt(method.substring(2)) / 8);
             verifying = signing;
         } else {
-            var own = privateFile.isPresent() ? PemFiles.privateKey(file) : null;
+            var own = privateFile.isPresent() ? Pem.privateKey(file) : null;
             signing = own;
             verifying = own != null && publicFile.isEmpty()
                     ? publicKey(file, own)
-                    : PemFiles.publicKey(publicFile.orElseThrow());
+                    : Pem.publicKey(publicFile.orElseThrow());
         }
         try {
             return new JwtTokenProvider(method, signing, verifying, ttl);

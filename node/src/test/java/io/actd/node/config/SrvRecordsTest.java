@@ -24,7 +24,7 @@ class SrvRecordsTest {
 
     private static Map<String, List<Url>> initialMembers(String suffix, String own) throws Exception {
         try (var dns = new SrvServer(SERVICE, List.of(2381, 2380))) {
-            return SrvRecords.initialMembers(dns.url(), "example.org", suffix, "me", List.of(Url.parse(own)));
+            return SrvRecords.initialMembers("example.org", suffix, "me", List.of(Url.parse(own)));
         }
     }
 
@@ -57,14 +57,11 @@ class SrvRecordsTest {
                         "http://localhost:" + port)));
         try (var dns = new SrvServer(SERVICE, ports);
                 var threads = Executors.newFixedThreadPool(2)) {
-            System.setProperty("java.naming.provider.url", dns.url());
             var members = threads.invokeAll(starts.toList(), 2, TimeUnit.MINUTES);
             try (var one = members.getFirst().get();
                     var other = members.getLast().get()) {
                 assertFalse(one.isLeader() && other.isLeader(), "each member bootstrapped its own cluster");
             }
-        } finally {
-            System.clearProperty("java.naming.provider.url");
         }
     }
 

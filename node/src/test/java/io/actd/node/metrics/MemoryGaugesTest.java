@@ -10,16 +10,14 @@ class MemoryGaugesTest {
     @Test
     void memoryBudgets_exportUsageAndLimit() {
         var registry = new MetricRegistry();
-        var gauges = new MemoryGauges(registry);
         var memory = MemoryBudgets.ofHeap(1_000_000_000);
         memory.of(Budget.WATCHES).acquire(12_345);
-        gauges.update(memory);
+        new StateGauges(registry).registerMemory(memory);
         var text = MetricRegistryTest.text(registry);
         assertTrue(text.contains("\nactd_memory_held_bytes{holder=\"watches\"} 12345\n"), text);
         assertTrue(text.contains("\nactd_memory_held_bytes{holder=\"replies\"} 0\n"), text);
         assertTrue(text.contains("\nactd_memory_limit_bytes{holder=\"watches\"} 6.0E7\n"), text);
         memory.of(Budget.WATCHES).release(12_345);
-        gauges.update(memory);
         assertTrue(MetricRegistryTest.text(registry).contains("\nactd_memory_held_bytes{holder=\"watches\"} 0\n"));
     }
 }

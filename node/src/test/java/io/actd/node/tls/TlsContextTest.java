@@ -8,6 +8,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.actd.grpc.auth.CommonName;
+import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
 import io.actd.testkit.TestCa;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslContext;
@@ -320,8 +322,7 @@ class TlsContextTest {
         var context = TlsContext.open(settings);
         handshake(context.client("anywhere", 1), context.server());
         // BoringSSL clients do not support P-521, which etcd uses.
-        var key = (ECPublicKey)
-                PemFiles.certificates(made.certificate()).getFirst().getPublicKey();
+        var key = (ECPublicKey) Pem.certificates(made.certificate()).getFirst().getPublicKey();
         assertEquals(256, key.getParams().getCurve().getField().getFieldSize());
     }
 

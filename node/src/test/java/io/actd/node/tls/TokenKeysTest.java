@@ -9,6 +9,7 @@ import io.actd.grpc.auth.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.persistence.state.AuthInfo;
 import io.actd.persistence.state.UserDigest;
+import io.actd.protocol.TlsException;
 import io.actd.testkit.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,20 @@
 package io.actd.testkit;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
 
 /** A DNS server on the loopback interface whose only records are the SRV records of one service on {@code localhost}. */
 public final class SrvServer implements AutoCloseable {
@@ -17,19 +23,15 @@ public final class SrvServer implements AutoCloseable {
     private final List<Integer> ports;
 
     /**
-     * Starts serving one record for each port.
+     * Starts serving one record for each port, as dnsjava's default resolver until it is closed.
      *
      * @param service the first label of the name, e.g. {@code _etcd-client}
      */
     public SrvServer(String service, List<Integer> ports) throws IOException {
         this.service = service;
         this.ports = ports;
+        Lookup.setDefaultResolver(new SimpleResolver((InetSocketAddress) socket.getLocalSocketAddress()));
         Thread.ofVirtual().start(this::serve);
-    }
-
-    /** Returns the value for {@code java.naming.provider.url}. */
-    public String url() {
-        return "dns://127.0.0.1:" + socket.getLocalPort();
     }
 
     private void serve() {
@@ -46,35 +48,18 @@ public final class SrvServer implements AutoCloseable {
     }
 
     private byte[] response(byte[] request) throws IOException {
-        int end = 12;
-        while (request[end] != 0) end += request[end] + 1;
-        end += 5; // the name's last byte, type and class
-        boolean known = new String(request, 13, request[12], StandardCharsets.US_ASCII).equals(service);
-        var bytes = new ByteArrayOutputStream();
-        var out = new DataOutputStream(bytes);
-        out.write(request, 0, 2);
-        out.writeShort(known ? 0x8180 : 0x8183);
-        out.writeShort(1);
-        out.writeShort(known ? ports.size() : 0);
-        out.writeInt(0);
-        out.write(request, 12, end - 12);
-        for (int port : known ? ports : List.<Integer>of()) {
-            out.writeShort(0xc00c); // a pointer to the queried name
-            out.writeShort(33);
-            out.writeShort(1);
-            out.writeInt(60);
-            out.writeShort(6 + 11);
-            out.writeInt(0);
-            out.writeShort(port);
-            out.writeByte(9);
-            out.writeBytes("localhost");
-            out.writeByte(0);
-        }
-        return bytes.toByteArray();
+        var message = new Message(request);
+        var name = message.getQuestion().getName();
+        message.getHeader().setFlag(Flags.QR);
+        for (int port : name.getLabelString(0).equals(service) ? ports : List.<Integer>of())
+            message.addRecord(
+                    new SRVRecord(name, DClass.IN, 0, 0, 0, port, Name.fromString("localhost.")), Section.ANSWER);
+        return message.toWire();
     }
 
     @Override
     public void close() {
+        Lookup.refreshDefault();
         socket.close();
     }
 }
