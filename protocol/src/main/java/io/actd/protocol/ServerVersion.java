@@ -67,7 +67,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     }
 
     /**
-     * The version as sent to peers and stored, e.g. {@code 3.7.0+2.actd-0.1.0}. etcd's tools read it as a plain etcd
+     * The version as sent to peers and stored, e.g. {@code 3.7.0+7.actd-0.1.0}. etcd's tools read it as a plain etcd
      * version.
      */
     @Override

@@ -7,7 +7,6 @@ import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberApi;
-import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
 import java.util.HashMap;
 import java.util.Map;
@@ -122,10 +121,8 @@ public final class ClusterInfoService {
     private static void replace(MemberApi member, long lost, long disk) {
         var table = member.state().members();
         var old = table.find(lost);
-        // Initial members that exchanged disk IDs support replacement, even before all have reported their version.
-        boolean known =
-                !member.disk().incarnation().initialDisks().isEmpty() || table.allows(Feature.LOST_DISKS_REPLACED);
-        if (old == null || table.find(disk) != null || !known) return;
+
+        if (old == null || table.find(disk) != null) return;
         boolean alive = member.memberId() == lost || member.connections().isConnected(lost);
         // One replacement at a time: a rejected proposal would only fill the log.
         boolean replacementInProgress =

@@ -6,7 +6,6 @@ import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
-import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -43,13 +42,12 @@ final class HashCollector {
 
     /**
      * Starts a comparison and requests the peers' hashes; the caller supplies this member's. Returns false if a
-     * comparison is running, the store is marked corrupt, there is no peer, or the cluster version does not allow it.
+     * comparison is running, the store is marked corrupt, or there is no peer.
      */
     boolean start(long revision, long compactedRevision, boolean urgent) {
         var state = member.state();
         var all = state.members().all().stream().map(Member::getID).collect(Collectors.toSet());
-        boolean possible = all.size() > 1 && state.members().allows(Feature.STORES_COMPARED);
-        if (!possible || comparison != null || state.isCorrupt()) return false;
+        if (all.size() <= 1 || comparison != null || state.isCorrupt()) return false;
         comparison = new HashComparison(
                 member.memberId(),
                 revision,

@@ -5,7 +5,6 @@ import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
 import io.actd.persistence.state.Command;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseCheckpoint;
@@ -86,10 +85,10 @@ final class LeaseProposer {
     }
 
     /** A request that affects only these leases, and no later ones with the same IDs. */
-    private InternalRaftRequest.Builder requestFor(List<TrackedLease> leases) {
+    private static InternalRaftRequest.Builder requestFor(List<TrackedLease> leases) {
         var request = InternalRaftRequest.newBuilder();
-        if (reads.state().members().allows(Feature.LEASE_GRANT_IDS))
-            leases.forEach(lease -> request.addLeaseGrantIds(lease.grantId));
+
+        leases.forEach(lease -> request.addLeaseGrantIds(lease.grantId));
         return request;
     }
 

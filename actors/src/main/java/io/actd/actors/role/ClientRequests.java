@@ -6,7 +6,6 @@ import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.state.Command;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
@@ -35,7 +34,8 @@ final class ClientRequests {
         this.dependencies = dependencies;
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
-        this.forwarded = new ForwardedProposals(dependencies.memberId(), pending, this::resend);
+        this.forwarded = new ForwardedProposals(
+                dependencies.memberId(), pending, dependencies.peers().transport()::send);
         this.changes = new ConfChangeQueue(pending, dependencies.memberId());
         this.transfers = new LeaderTransfers(pending);
         this.deadlines = new RequestDeadlines(dependencies, batcher, changes, reads);
@@ -120,11 +120,6 @@ final class ClientRequests {
             dependencies.metrics().proposalFailed();
             pending.complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         }
-    }
-
-    private void resend(PeerMessage.RepeatedProposal proposal) {
-        if (dependencies.state().members().allows(Feature.PROPOSALS_REPEATED))
-            dependencies.peers().transport().send(proposal);
     }
 
     // ---- dropped proposals

@@ -11,7 +11,6 @@ import io.actd.actors.api.ReadTask;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.PutResponse;
@@ -149,8 +148,7 @@ class ClusterTest {
     @Test
     void forwardedProposalIsLost_isResentAndAppliedOnce() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            cluster.awaitAll(
-                    "all can do it", member -> member.api().state().members().allows(Feature.PROPOSALS_REPEATED));
+
             var follower = cluster.follower();
             ok(follower.put("k", "first"));
             long revision = follower.api().state().store().revision();

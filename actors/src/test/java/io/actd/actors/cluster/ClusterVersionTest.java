@@ -58,7 +58,7 @@ class ClusterVersionTest {
 
             cluster.member(3).stop();
             cluster.startAs(3, now);
-            cluster.awaitAll("upgraded", m -> m.api().state().members().allows(Feature.LIMITS_IN_LOG));
+            cluster.awaitAll("upgraded", m -> m.api().state().members().allows(Feature.EXTENSIONS));
         }
     }
 

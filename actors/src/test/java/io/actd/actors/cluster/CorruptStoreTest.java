@@ -11,7 +11,6 @@ import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
@@ -40,8 +39,7 @@ class CorruptStoreTest {
     /** Stops a member that has all entries, so that it needs nothing from its peers when it restarts. */
     private static void stopAndCorrupt(TestCluster cluster, TestMember member, String value) {
         TestCluster.await("it has the key", () -> member.localValueOf("k").equals("v"));
-        TestCluster.await(
-                "all know how to compare", () -> member.api().state().members().allows(Feature.STORES_COMPARED));
+
         member.stop();
         cluster.network.close(member.id);
         member.corrupt("k", value);

@@ -18,7 +18,6 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
-import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -38,16 +37,9 @@ class LostDiskTest {
         return ((Described) member.describe()).cluster();
     }
 
-    private static void ready(TestCluster cluster) {
-        cluster.awaitAll(
-                "all know how to replace a disk",
-                member -> member.api().state().members().allows(Feature.LOST_DISKS_REPLACED));
-    }
-
     @Test
     void memberWithNewDisk_replacesOldOneAndVotes() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            ready(cluster);
             ok(cluster.leader().put("k", "v"));
             cluster.member(LOST).kill();
             var other = cluster.leader();
@@ -81,7 +73,6 @@ class LostDiskTest {
     @Test
     void addedMemberLosesFirstDisk_isReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            ready(cluster);
             var asked = cluster.leader();
             ok(asked.change(new MemberChange.Add(Member.newBuilder()
                     .setID(4)
@@ -108,7 +99,6 @@ class LostDiskTest {
     @Test
     void connectedMember_isNotReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            ready(cluster);
             var other = cluster.member(1);
             TestCluster.await("connected", () -> other.api().connections().isConnected(LOST));
             for (int i = 0; i < 3; i++) ClusterInfoService.registerDisk(other.api(), LOST, DISK);

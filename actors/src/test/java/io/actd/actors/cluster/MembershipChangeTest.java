@@ -96,7 +96,7 @@ class MembershipChangeTest {
     @Test
     void addedVoter_countsOnceItIsStarted() { // spec M-13
         try (var cluster = TestCluster.ofThree(dir)) {
-            cluster.awaitAll("all can do it", m -> m.api().state().members().allows(Feature.LOST_DISKS_REPLACED));
+            cluster.awaitAll("all can do it", m -> m.api().state().members().allows(Feature.EXTENSIONS));
             ok(cluster.leader().change(add(4, false)));
             cluster.follower().stop();
             ok(cluster.leader().put("k", "of two of three"));

@@ -221,7 +221,7 @@ public final class AuthService implements Auth {
     }
 
     private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command) {
-        proposer.whenAllowed(Feature.USERS, call, () -> {
+        proposer.whenAllowed(Feature.EXTENSIONS, call, () -> {
             var request = proposer.command();
             command.accept(request);
             proposer.propose(request.build(), call);

@@ -15,7 +15,6 @@ import io.actd.node.config.MemberIdentity;
 import io.actd.node.flag.ConfigException;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.state.MemberIds;
-import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.raft.LogRollbackException;
@@ -245,12 +244,7 @@ final class BootstrapOrJoin {
     private void replaceLost(ClusterDescription running, Member own) throws StartupException {
         var id = MemberIds.hex(own.getID());
         var lost = "member " + id + " has already been bootstrapped, and its data is not here: its disk was lost";
-        // The cluster version must support this feature, and cannot be raised while this member is down. Initial
-        // members that recorded their disk IDs always support it.
-        boolean unsupported = running.incarnation().initialDisks().isEmpty()
-                && !running.version().isEmpty()
-                && !ServerVersion.parse(running.version()).has(Feature.LOST_DISKS_REPLACED);
-        if (unsupported || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
+        if (!cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
         claimedMemberId = own.getID();
         setWaitReason(lost + "; waiting for a quorum of the other members to replace it with this disk");
     }

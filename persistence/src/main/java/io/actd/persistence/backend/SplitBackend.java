@@ -2,6 +2,7 @@ package io.actd.persistence.backend;
 
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -144,9 +145,14 @@ public final class SplitBackend implements Backend {
             Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
         Backend revisions = null;
         try {
-            // A store created by an earlier version has its revisions in the main database, and keeps them there.
+
             try (var own = main.scan(Bucket.KEY, FIRST, Watermark.KEY)) {
-                if (own.next()) return main;
+                if (own.next()) {
+                    var reason = "the store in " + directory
+                            + " has its revisions in the main database, which no release supports;"
+                            + " save a snapshot with the build that created it, and restore that";
+                    throw new UncheckedIOException(reason, new IOException(reason));
+                }
             }
             revisions = opener.apply(directory.resolve(REVISIONS));
             var store = new SplitBackend(main, revisions, failpoints);

@@ -99,16 +99,14 @@ final class ClusterExecutor {
         if (existing != null) return CommandResult.failure(EtcdError.MEMBER_EXISTS);
         var member = context.member().toBuilder().setIsLearner(learner).build();
         if (hasPeerUrlConflict(member)) return CommandResult.failure(EtcdError.PEER_URL_EXISTS); // spec M-4
-        int maxLearners = cluster.allows(Feature.LIMITS_IN_LOG) ? Math.max(1, context.maxLearners()) : localMaxLearners;
+        int maxLearners = cluster.allows(Feature.EXTENSIONS) ? Math.max(1, context.maxLearners()) : localMaxLearners;
         if (learner && cluster.regularLearnerCount() >= maxLearners) {
             return CommandResult.failure(EtcdError.TOO_MANY_LEARNERS); // spec M-5
         }
         var before = cluster.membership();
         cluster.put(
                 member,
-                cluster.allows(Feature.LOST_DISKS_REPLACED)
-                        ? MemberRegistration.AWAITING_DISK
-                        : MemberRegistration.DEFAULT);
+                cluster.allows(Feature.EXTENSIONS) ? MemberRegistration.AWAITING_DISK : MemberRegistration.DEFAULT);
         return changedSince(before);
     }
 

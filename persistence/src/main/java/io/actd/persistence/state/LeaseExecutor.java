@@ -51,9 +51,9 @@ final class LeaseExecutor {
         if (leaseId == 0) return CommandResult.failure(EtcdError.LEASE_NOT_FOUND);
         if (request.getTTL() > MAX_TTL_SECONDS) return CommandResult.failure(EtcdError.LEASE_TTL_TOO_LARGE);
         if (leases.exists(leaseId)) return CommandResult.failure(EtcdError.LEASE_EXISTS);
-        long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : localMinTtlSeconds, request.getTTL());
+        long ttlSeconds = Math.max(cluster.allows(Feature.EXTENSIONS) ? 1 : localMinTtlSeconds, request.getTTL());
         // A grant ID that equals the lease ID would mark the lease as implicit.
-        long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) && requestId != leaseId ? requestId : 0;
+        long grantId = cluster.allows(Feature.EXTENSIONS) && requestId != leaseId ? requestId : 0;
         leases.grant(leaseId, ttlSeconds, grantId);
         var response = LeaseGrantResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))

@@ -179,15 +179,14 @@ final class SplitBackendTest {
     }
 
     @Test
-    void storeInOneDatabase_staysThere() {
+    void storeInOneDatabase_isRefusedAndLeftUnchanged() {
         try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.of(engine))) {
             single.write(puts(1), true);
         }
-        try (var store = open()) {
-            store.write(puts(2), true);
-        }
+        var failure = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(failure.toString().contains("has its revisions in the main database"), failure::toString);
         try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk())) {
-            assertHolds(single, 1, 2);
+            assertHolds(single, 1);
         }
     }
 }

@@ -20,6 +20,7 @@ import io.actd.raft.Payload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +80,7 @@ class UpgradeTest {
     void clusterNotYetUpgraded_memberAppliesItsLocalLimits() {
         var machine = machine(9, 1, ServerVersion.CURRENT);
         raise(machine, "3.6.0");
-        assertFalse(machine.state().members().allows(Feature.LIMITS_IN_LOG));
+        assertFalse(machine.state().members().allows(Feature.EXTENSIONS));
         assertEquals(9, machine.grant(1, 5).getTTL());
         machine.change(learner(4, 3));
         assertTrue(machine.change(learner(5, 3)).outcome() instanceof Outcome.Failure);
@@ -87,7 +88,7 @@ class UpgradeTest {
         raise(machine, ServerVersion.CURRENT.toString());
         assertEquals(5, machine.grant(2, 5).getTTL());
         machine.crash();
-        assertTrue(machine.state().members().allows(Feature.LIMITS_IN_LOG));
+        assertTrue(machine.state().members().allows(Feature.EXTENSIONS));
         assertEquals(9, machine.state().leases().all().getFirst().ttlSeconds());
     }
 
@@ -98,6 +99,14 @@ class UpgradeTest {
         assertEquals("3.7.0", machine.state().members().clusterVersion());
         assertEquals("3.7.0", machine.state().members().storageVersion());
         assertNotEquals("3.7.0", String.valueOf(machine.state().members().version()));
+    }
+
+    @Test
+    void clusterVersionOfTheFirstRelease_allowsOnlyItsFeatures() {
+        var first = ServerVersion.parse("3.7.0+7.actd-0.1.0");
+        assertEquals(
+                List.of(Feature.EXTENSIONS),
+                Stream.of(Feature.values()).filter(first::has).toList());
     }
 
     @Test

@@ -90,7 +90,7 @@ final class SimulatedApi {
     private static void serveUser(MemberApi member, InternalRaftRequest request, ResponseCallback callback) {
         var state = member.state();
         var user = request.getHeader().getUsername();
-        if (!state.members().allows(Feature.USERS)) {
+        if (!state.members().allows(Feature.EXTENSIONS)) {
             callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
         } else if (request.hasRange()) {
             read(
