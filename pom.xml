@@ -15,6 +15,7 @@
     <module>persistence</module>
     <module>actors</module>
     <module>grpc-api</module>
+    <module>registry</module>
     <module>node</module>
     <module>cli</module>
     <module>clients/java</module>
@@ -97,6 +98,8 @@
       <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><version>${project.version}</version></dependency>

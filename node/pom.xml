@@ -13,12 +13,12 @@
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId></dependency>
     <!-- Reads PEM files, which Java does not; makes self-signed certificates. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency> <!-- parses IP addresses without DNS -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency> <!-- health checks -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <!-- OpenSSL for the client ports. Elsewhere the JDK's TLS is used. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
@@ -57,6 +57,7 @@
 
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-registry</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

@@ -3,7 +3,7 @@
 # Prints a checksum of everything that the programs are built from. It depends on contents only, so a copy of a checkout is up to date.
 source_checksum() (
     cd "$home" || exit
-    for module in protocol raft persistence actors grpc-api node cli; do
+    for module in protocol raft persistence actors grpc-api registry node cli; do
         find "$module/pom.xml" "$module/src/main" -type f ! -path '*/src/main/scripts/*'
     done | LC_ALL=C sort | tr '\n' '\0' | xargs -0 cksum pom.xml | cksum
 )

@@ -4,34 +4,23 @@ import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
+import io.actd.registry.dns.DnsSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
-/**
- * The settings of the DNS server.
- *
- * @param udp the addresses to listen on for UDP
- * @param tcp the addresses to listen on for TCP
- * @param domain the zone, without a final dot
- * @param ttl whole seconds
- * @param coreDnsPrefix the key prefix of records in CoreDNS's format, with a final slash; empty if none are served
- */
-public record DnsFlags(
-        List<InetSocketAddress> udp,
-        List<InetSocketAddress> tcp,
-        String domain,
-        Duration ttl,
-        Optional<String> coreDnsPrefix) {
+/** Reads and validates the flags of the DNS server. */
+final class DnsFlags {
     /** Leaves room for the longest SRV target, which adds 38 characters. */
     private static final int MAX_DOMAIN_LENGTH = 200;
 
     private static final Duration MAX_TTL = Duration.ofHours(24);
 
+    private DnsFlags() {}
+
     /** Returns empty unless {@code --listen-dns-urls} is set. */
-    static Optional<DnsFlags> of(FlagValues flags) throws ConfigException {
+    static Optional<DnsSettings> of(FlagValues flags) throws ConfigException {
         var urls = flags.list("listen-dns-urls");
         if (urls.isEmpty()) return Optional.empty();
         var udp = new ArrayList<InetSocketAddress>();
@@ -41,11 +30,12 @@ public record DnsFlags(
             if (!url.startsWith("tcp")) udp.add(address);
             if (!url.startsWith("udp")) tcp.add(address);
         }
-        return Optional.of(new DnsFlags(
+        return Optional.of(new DnsSettings(
                 udp.stream().distinct().toList(),
                 tcp.stream().distinct().toList(),
                 domain(flags),
                 ttl(flags),
+                flags.text("service-prefix"),
                 coreDnsPrefix(flags)));
     }
 

@@ -10,10 +10,11 @@ import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
-import io.actd.node.health.Network;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
+import io.actd.registry.dns.DnsSettings;
+import io.actd.registry.health.Network;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -145,7 +146,7 @@ public record NodeConfig(
      * @param dns empty if DNS is disabled
      * @param checkNetworks the networks that health checks may probe; empty if they are off
      */
-    public record Services(String prefix, Optional<DnsFlags> dns, List<Network> checkNetworks) {}
+    public record Services(String prefix, Optional<DnsSettings> dns, List<Network> checkNetworks) {}
 
     /**
      * TLS for clients and peers, authentication and auditing.

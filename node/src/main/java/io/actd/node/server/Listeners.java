@@ -8,10 +8,12 @@ import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.dns.DnsServer;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.registry.client.LocalClient;
+import io.actd.registry.dns.DnsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -97,10 +99,16 @@ final class Listeners {
     }
 
     /** Opens the DNS ports, if any. They close with the metrics ports, or with the actor system at the latest. */
-    void openDns(MemberApi member, BooleanSupplier serving) throws StartupException {
-        if (config.services().dns().isEmpty()) return;
+    void openDns(LocalClient client, Environment environment, BooleanSupplier serving) throws StartupException {
+        var settings = config.services().dns();
+        if (settings.isEmpty()) return;
+        var host = config.urls().advertisedClients().stream()
+                .filter(url -> !url.unix())
+                .map(Url::host)
+                .findFirst()
+                .orElse("localhost");
         try {
-            var dns = new DnsServer(config, member, serving, metrics.registerDns());
+            var dns = new DnsServer(settings.get(), host, client, environment, serving, metrics.registerDns());
             stops.add(() -> dns.stop().thenApply(stopped -> Done.getInstance()));
             system.classicSystem()
                     .registerOnTermination((Runnable) () -> dns.stop().join());

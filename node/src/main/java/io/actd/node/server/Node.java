@@ -13,7 +13,6 @@ import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.health.HealthChecker;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
 import io.actd.persistence.backend.BackendFactory;
@@ -22,6 +21,8 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
+import io.actd.registry.client.LocalClient;
+import io.actd.registry.health.HealthChecker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -214,9 +215,11 @@ public final class Node {
         listeners.bindMember(openedMember);
         // Until the member is ready its store may lag, which is better than no answer only if there is no leader.
         listeners.openDns(
-                openedMember,
-                () -> readyMember() != null
-                        || (restart && !openedMember.status().hasLeader()));
+                localClient(),
+                environment,
+                () -> !openedMember.state().isCorrupt()
+                        && (readyMember() != null
+                                || (restart && !openedMember.status().hasLeader())));
         ApiServer clients;
         try {
             clients = listeners.prepareClients(openedMember);
@@ -228,17 +231,21 @@ public final class Node {
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         addShutdownTasks(openedMember, clients);
-        startHealthChecks(openedMember);
+        startHealthChecks();
         host.beforeServing(this::stop);
         listeners.openClients(clients);
     }
 
-    private void startHealthChecks(MemberApi member) {
+    /** Returns a client with the member's own authority, as DNS and health checks use it. */
+    public LocalClient localClient() {
+        return new LocalClient(system, opened.join());
+    }
+
+    private void startHealthChecks() {
         var services = config.services();
         if (services.checkNetworks().isEmpty()) return;
         HealthChecker.start(
-                system,
-                member,
+                localClient(),
                 services.prefix(),
                 services.checkNetworks(),
                 environment,

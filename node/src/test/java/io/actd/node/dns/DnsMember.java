@@ -1,6 +1,8 @@
 package io.actd.node.dns;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.actd.registry.dns.Messages.answers;
+import static io.actd.registry.dns.Messages.question;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -15,6 +17,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
+import io.actd.registry.client.LocalClient;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import java.io.IOException;
@@ -29,11 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
@@ -69,6 +68,10 @@ final class DnsMember implements AutoCloseable {
                     }
                 },
                 task -> new Thread(task).start());
+    }
+
+    LocalClient local() {
+        return Objects.requireNonNull(node).localClient();
     }
 
     MemberApi api() {
@@ -109,6 +112,10 @@ final class DnsMember implements AutoCloseable {
 
     /** Asks over UDP, and over TCP if the answer is truncated. */
     Message query(String name, int type) {
+        return query(address, name, type);
+    }
+
+    static Message query(InetSocketAddress address, String name, int type) {
         try {
             return new SimpleResolver(address).send(question(name, type));
         } catch (IOException e) {
@@ -125,18 +132,6 @@ final class DnsMember implements AutoCloseable {
                 return false;
             }
         });
-    }
-
-    static Message question(String name, int type) {
-        return Message.newQuery(Record.newRecord(Name.fromConstantString(name + "."), type, DClass.IN));
-    }
-
-    /** Returns the data of the answer section, sorted. */
-    static List<String> answers(Message response) {
-        return response.getSection(Section.ANSWER).stream()
-                .map(Record::rdataToString)
-                .sorted()
-                .toList();
     }
 
     @Override

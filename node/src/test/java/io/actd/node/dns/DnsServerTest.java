@@ -1,37 +1,45 @@
 package io.actd.node.dns;
 
-import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.actd.node.dns.DnsMember.answers;
 import static io.actd.node.dns.DnsMember.await;
 import static io.actd.node.dns.DnsMember.freeUrl;
+import static io.actd.registry.dns.Messages.answers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.actd.node.dns.ZoneUpdater.Source;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.registry.dns.CountingMetrics;
+import io.actd.registry.dns.DnsServer;
+import io.actd.registry.dns.DnsSettings;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
@@ -101,30 +109,28 @@ class DnsServerTest {
     }
 
     @Test
-    void keyBeyondTheMemoryBudget_isPublishedWhenThereIsRoom() {
+    void keyBeyondTheMemoryBudget_isPublishedWhenThereIsRoom() throws IOException {
         for (int i = 0; i < 20; i++) member.put("/full/a/" + i, "{\"Addr\":\"10.0.0." + i + ":80\"}", 0);
         member.put("/full/b/0", "{\"Addr\":\"10.0.1.0:80\"}", 0);
-        var parser = new RecordParser(Name.root, 0);
-        var memory = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 10_000).of(Budget.DNS);
+        var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 10_000);
+        var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
+        var memory = budgets.of(Budget.DNS);
         var metrics = new CountingMetrics();
-        var source = new Source(copyFromUtf8("/full/"), (path, kv) -> parser.instance(path, kv.getValue()));
-        var updater =
-                new ZoneUpdater(member.api(), List.of(source), () -> new Zone(Name.root, List.of()), memory, metrics);
+        var address = new InetSocketAddress("127.0.0.1", Ports.free());
+        var settings = new DnsSettings(List.of(address), List.of(), "z", Duration.ZERO, "/full/", Optional.empty());
+        BooleanSupplier published =
+                () -> DnsMember.query(address, "b.z", Type.A).getRcode() != Rcode.NXDOMAIN;
+        var server = new DnsServer(settings, "localhost", member.local(), environment, () -> true, metrics);
         try {
-            updater.start();
             assertTrue(memory.usedBytes() > 5000 && memory.usedBytes() <= 10_000);
-            assertTrue(metrics.counts.contains("memory") && !exists(updater, "b."));
+            assertTrue(metrics.counts.contains("memory") && !published.getAsBoolean());
 
             member.deletePrefix("/full/a/");
 
-            await("b is published", () -> exists(updater, "b."));
+            await("b is published", published);
         } finally {
-            updater.stop();
+            server.stop().join();
         }
-    }
-
-    private static boolean exists(ZoneUpdater updater, String name) {
-        return Objects.requireNonNull(updater.zone()).find(Name.fromConstantString(name)) != null;
     }
 
     @Test

@@ -30,7 +30,7 @@ class GoDurationTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "3", "s", "1x", "1h 2m", "--1s", "9999999h"})
     void invalidText_isRejected(String text) {
-        assertThrows(BadValueException.class, () -> GoDuration.parse(text));
+        assertThrows(IllegalArgumentException.class, () -> GoDuration.parse(text));
     }
 
     @ParameterizedTest

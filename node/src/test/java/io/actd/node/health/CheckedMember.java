@@ -19,6 +19,7 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.registry.client.LocalClient;
 import io.actd.testkit.Polling;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -68,6 +69,10 @@ final class CheckedMember implements AutoCloseable {
         var metadata = new Metadata();
         metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), login.getToken());
         channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(metadata));
+    }
+
+    LocalClient local() {
+        return node.localClient();
     }
 
     MemberApi api() {

@@ -3,10 +3,14 @@ package io.actd.node.health;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.actd.node.health.CheckedMember.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.node.Actd;
+import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.KVGrpc;
@@ -19,17 +23,25 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.registry.health.HttpTarget;
+import io.actd.registry.health.LateWrite;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Health checks on one member that has authentication enabled. */
 class HealthCheckerTest {
@@ -155,17 +167,14 @@ class HealthCheckerTest {
         long old = member.define("web/a:0", 0);
         long current = member.define("web/a:0", 0);
         long term = member.api().status().term();
-        var passing = new CheckState(true, "late", 1);
-        var key = copyFromUtf8("web/a:0");
-        var prefix = copyFromUtf8("/late/");
-        new CheckStore(member.api(), term, prefix)
-                .write(key, old, 0, passing)
-                .toCompletableFuture()
-                .join();
-        var deposed = new CheckStore(member.api(), term - 1, prefix).write(key, current, 0, passing);
+
+        LateWrite.publish(member.local(), term, "web/a:0", old);
+        var deposed = assertThrows(
+                CompletionException.class, () -> LateWrite.publish(member.local(), term - 1, "web/a:0", current));
+
         assertEquals(
-                Outcome.failure(EtcdError.LEADER_CHANGED),
-                deposed.toCompletableFuture().join());
+                EtcdError.LEADER_CHANGED,
+                assertInstanceOf(RequestException.class, deposed.getCause()).error());
         assertEquals(List.of(), member.list("/late/"));
     }
 
@@ -196,6 +205,46 @@ class HealthCheckerTest {
         member.awaitMetric("actd_health_checks\\{status=\"skipped\"} 9");
         member.awaitMetric("actd_health_checks\\{status=\"critical\"} 999");
         assertEquals(instance, member.list("/svc/"));
+
+        member.deletePrefix("/health/checks/a/0:");
+        member.awaitMetric("actd_health_checks\\{status=\"skipped\"} 0");
+        member.awaitStatus("a/7:125", "critical", "invalid check: not a JSON object");
+        assertEquals(instance, member.list("/svc/"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.1", "10.0.0.0/33", "10.0.0.0/-1", "localhost/8"})
+    void malformedNetwork_failsTheConfiguration(String cidr) {
+        var failure = assertThrows(
+                IllegalArgumentException.class, () -> NodeConfig.parse(Map.of("health-check-networks", cidr)));
+        assertEquals(
+                "--health-check-networks: \"" + cidr + "\" is not a network such as 10.0.0.0/8", failure.getMessage());
+    }
+
+    @Test
+    void servicePrefixAmongTheKeysOfChecks_failsTheConfiguration() {
+        var flags = Map.of("health-check-networks", "::/0", "service-prefix", "/health/status/");
+        assertThrows(IllegalArgumentException.class, () -> NodeConfig.parse(flags));
+    }
+
+    /** A member serves both HTTP and the gRPC health service. */
+    @Test
+    void untrustedCertificate_passesOnlyWithoutVerification(@TempDir Path dir) throws Exception {
+        new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
+        var flags = MemberFlags.of("m1", dir.resolve("m1"), "https://127.0.0.1:0", "http://127.0.0.1:" + Ports.free());
+        flags.put("cert-file", dir.resolve("server.crt").toString());
+        flags.put("key-file", dir.resolve("server.key").toString());
+        try (var server = Actd.start(flags)) {
+            var secure = "tls/" + URI.create(server.clientUrls().getFirst()).getAuthority();
+            Map.of("'http','path':'/livez'", "HTTP status 200", "'grpc'", "gRPC health status SERVING")
+                    .forEach((type, output) -> {
+                        var fields = "{'tls':true,'interval':'1s','timeout':'30s','failure_threshold':1,'type':" + type;
+                        member.put("/health/checks/" + secure, fields + "}", 0);
+                        member.awaitStatus(secure, "critical", "the TLS certificate is not trusted for this host");
+                        member.put("/health/checks/" + secure, fields + ",'tls_skip_verify':true}", 0);
+                        member.awaitStatus(secure, "passing", output);
+                    });
+        }
     }
 
     private void failWhilePutsAreRejected(Runnable reject, Runnable accept) {

@@ -1,0 +1,197 @@
+package io.actd.node.health;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Lists;
+import io.actd.node.Main;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.registry.dns.Messages;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Polling;
+import io.actd.testkit.Ports;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap. */
+@Tag("slow")
+class SmallHeapTest {
+    private static final String CHECKS = "/health/checks/";
+    private static final String COREDNS = "/skydns/internal/actd/";
+    private static final String LARGE = "x".repeat(1_400_000);
+
+    /** An instance, and a record of CoreDNS. */
+    private static final String RECORD = "{'Addr':'10.0.0.1:80','host':'10.0.0.1','Metadata':'%s'}";
+
+    private final int clientPort = Ports.free();
+    private final int dnsPort = Ports.free();
+    private final ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", clientPort)
+            .usePlaintext()
+            .build();
+    private ExternalMember member;
+    private int services;
+
+    @BeforeEach
+    void start(@TempDir Path dir) {
+        var flags = MemberFlags.of(
+                "m1", dir.resolve("m1"), "http://127.0.0.1:" + clientPort, "http://127.0.0.1:" + Ports.free());
+        flags.put("health-check-networks", "127.0.0.0/8");
+        flags.put("listen-dns-urls", "dns://127.0.0.1:" + dnsPort);
+        flags.put("dns-coredns-prefix", "/skydns/");
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+        command.addAll(MemberFlags.arguments(flags));
+        member = new ExternalMember(command, Map.of(), dir.resolve("log")).awaitReady();
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        member.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CHECKS, "/health/status/", "/services/", COREDNS})
+    void largestAndMostKeys_endNoMember(String prefix) {
+        for (int i = 0; i < 110; i++) put(List.of(prefix + "a/large:" + i), RECORD.formatted(LARGE));
+        for (int i = 0; i < 110; i++) put(List.of(prefix + "a/rewritten:1"), RECORD.formatted(LARGE));
+        for (int i = 0; i < 3; i++) put(List.of(prefix + "a/" + i + LARGE), RECORD.formatted(""));
+        awaitNewServices();
+        // Each label is a name in the zone.
+        putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted(""));
+        putMany(prefix + "a/many:", 20_000, RECORD.formatted(""));
+        restart();
+
+        deletePrefix(prefix + "a/");
+
+        awaitNewServices();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'http','path'", "'grpc','service'"})
+    void mostChecksWaitForATlsHandshake_endNoMember(String typeAndField) throws IOException {
+        try (var silent = new ServerSocket(0, 2000, InetAddress.getLoopbackAddress())) {
+            var definition = "{'type':%s:'/%s','tls':true,'timeout':'20s','target':'127.0.0.1:%d'}";
+            putMany(
+                    CHECKS + "a".repeat(500) + "/a:",
+                    999,
+                    definition.formatted(typeAndField, "x".repeat(3900), silent.getLocalPort()));
+
+            var statuses = KeyRange.ofPrefix(copyFromUtf8("/health/status/"));
+            var list = RangeRequest.newBuilder()
+                    .setKey(statuses.key())
+                    .setRangeEnd(statuses.end())
+                    .build();
+            await(
+                    "all results",
+                    () -> KVGrpc.newBlockingStub(channel).range(list).getKvsList().stream()
+                                    .filter(status ->
+                                            !status.getValue().toStringUtf8().contains("not probed"))
+                                    .count()
+                            == 999);
+            awaitNewServices();
+        }
+    }
+
+    private void restart() {
+        assertAlive();
+        member.kill9();
+        member.relaunch();
+        member.awaitReady();
+        channel.resetConnectBackoff();
+        await("checks run", () -> {
+            try (var page = URI.create("http://127.0.0.1:" + clientPort + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+                        .contains("actd_health_checks{status=\"passing\"} 1\n");
+            }
+        });
+    }
+
+    /** These keys pass through all four prefixes, behind all earlier changes. */
+    private void awaitNewServices() {
+        int number = ++services;
+        put(List.of(CHECKS + "checked" + number + "/127.0.0.1:" + clientPort), "{'type':'tcp','interval':'1s'}");
+        put(List.of(COREDNS + "plain" + number), RECORD.formatted(""));
+        var resolver = new SimpleResolver(new InetSocketAddress("127.0.0.1", dnsPort));
+        for (var service : List.of("checked", "plain")) {
+            var query = Messages.question(service + number + ".actd.internal", Type.A);
+            await(service + number, () -> !Messages.answers(resolver.send(query))
+                    .isEmpty());
+        }
+    }
+
+    private void putMany(String prefix, int count, String value) {
+        var keys = IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).toList();
+        Lists.partition(keys, 128).forEach(batch -> put(batch, value));
+    }
+
+    private void put(List<String> keys, String value) {
+        var txn = TxnRequest.newBuilder();
+        for (var key : keys)
+            txn.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(copyFromUtf8(key))
+                    .setValue(copyFromUtf8(value.replace('\'', '"')));
+        await("a put", () -> KVGrpc.newBlockingStub(channel).txn(txn.build()).getSucceeded());
+    }
+
+    private void deletePrefix(String prefix) {
+        var range = KeyRange.ofPrefix(copyFromUtf8(prefix));
+        var delete = DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
+        await("a delete", () -> KVGrpc.newBlockingStub(channel)
+                .deleteRange(delete.build())
+                .hasHeader());
+    }
+
+    /** A member under load may reject or drop a request. */
+    private void await(String what, Callable<Boolean> condition) {
+        Polling.await(what, Duration.ofMinutes(2), Duration.ofMillis(250), () -> {
+            assertAlive();
+            try {
+                return Optional.of(condition.call()).filter(holds -> holds);
+            } catch (Exception rejected) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    private void assertAlive() {
+        assertTrue(member.isAlive(), () -> member.log().tail(5));
+    }
+}

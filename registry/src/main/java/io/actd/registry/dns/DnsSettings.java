@@ -1,0 +1,24 @@
+package io.actd.registry.dns;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of the DNS server.
+ *
+ * @param udp the addresses to listen on for UDP
+ * @param tcp the addresses to listen on for TCP
+ * @param domain the zone, without a final dot
+ * @param ttl whole seconds
+ * @param servicePrefix the key prefix of instances
+ * @param coreDnsPrefix the key prefix of records in CoreDNS's format, with a final slash; empty if none are served
+ */
+public record DnsSettings(
+        List<InetSocketAddress> udp,
+        List<InetSocketAddress> tcp,
+        String domain,
+        Duration ttl,
+        String servicePrefix,
+        Optional<String> coreDnsPrefix) {}

@@ -1,0 +1,134 @@
+package io.actd.registry.dns;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
+
+/**
+ * The records that keys publish, by name. A name exists while a key publishes it or a name below it (RFC 8020), and a
+ * record while any key publishes it. Thread-safe.
+ */
+final class Zone {
+    // Estimates of the heap, without the bytes of keys, names and data.
+    private static final int KEY_BYTES = 150;
+    private static final int OWNER_BYTES = 120;
+    private static final int RECORD_BYTES = 170;
+    private static final int NODE_BYTES = 450;
+
+    private static final Comparator<Rdata> ORDER = Comparator.comparingInt(Rdata::type)
+            .thenComparingLong(Rdata::ttlSeconds)
+            .thenComparing(Rdata::data, ByteString.unsignedLexicographicalComparator());
+
+    /** A resource record without its name; {@code data} is in wire format. */
+    record Rdata(int type, long ttlSeconds, ByteString data) {}
+
+    /** A name in the zone, with the records that one key contributes to it. There may be none. */
+    record Owner(Name name, List<Rdata> records) {}
+
+    /** Replaces all that a key publishes. */
+    record Change(ByteString key, List<Owner> owners) {}
+
+    /** The distinct records of one name and type, with the lowest of their TTLs (RFC 2181 §5.2). */
+    record RecordSet(long ttlSeconds, List<ByteString> data) {
+        static RecordSet of(List<Rdata> records) {
+            return new RecordSet(
+                    records.stream().mapToLong(Rdata::ttlSeconds).min().orElseThrow(),
+                    records.stream().map(Rdata::data).distinct().toList());
+        }
+    }
+
+    private static final class Node {
+        /** With the number of their keys. A hash table would keep its largest size, which the budget does not count. */
+        private final Map<Rdata, Long> records = new TreeMap<>(ORDER);
+
+        /** The owners at this name and below it. */
+        private int references;
+
+        /** Null until the first query after a change. */
+        private @Nullable Map<Integer, RecordSet> byType;
+    }
+
+    private final Name origin;
+    private final Map<ByteString, List<Owner>> byKey = new HashMap<>();
+    private final Map<Name, Node> nodes = new HashMap<>();
+    private long bytes;
+
+    /** @param apex the records that no key publishes */
+    Zone(Name origin, List<Owner> apex) {
+        this.origin = origin;
+        count(ByteString.EMPTY, apex, 1);
+    }
+
+    /** Returns the record sets of a name by type, or null if the name does not exist. */
+    synchronized @Nullable Map<Integer, RecordSet> find(Name name) {
+        var node = nodes.get(name);
+        if (node == null) return null;
+        if (node.byType == null) {
+            node.byType = Map.copyOf(node.records.keySet().stream()
+                    .collect(Collectors.groupingBy(
+                            Rdata::type, Collectors.collectingAndThen(Collectors.toList(), RecordSet::of))));
+        }
+        return node.byType;
+    }
+
+    /** Applies the changes in one step. Returns the keys that were left out because they would exceed the limit. */
+    synchronized List<ByteString> apply(List<Change> changes, long limitBytes) {
+        var leftOut = new ArrayList<ByteString>();
+        for (var change : changes) {
+            remove(change.key());
+            if (change.owners().isEmpty()) continue;
+            byKey.put(change.key(), change.owners());
+            count(change.key(), change.owners(), 1);
+            if (bytes > limitBytes) {
+                remove(change.key());
+                leftOut.add(change.key());
+            }
+        }
+        return leftOut;
+    }
+
+    /** Returns an estimate of the heap in use. */
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    private void remove(ByteString key) {
+        var owners = byKey.remove(key);
+        if (owners != null) count(key, owners, -1);
+    }
+
+    /** @param delta 1 to add the owners, -1 to remove them */
+    private void count(ByteString key, List<Owner> owners, long delta) {
+        bytes += delta * (KEY_BYTES + key.size());
+        for (var owner : owners) {
+            var name = owner.name();
+            bytes += delta * (OWNER_BYTES + name.length());
+            var node = reference(name, delta);
+            for (int skip = 1; skip <= name.labels() - origin.labels(); skip++) reference(new Name(name, skip), delta);
+            for (var record : owner.records()) {
+                node.records.merge(record, delta, Long::sum);
+                node.records.remove(record, 0L);
+                node.byType = null;
+                bytes += delta * (RECORD_BYTES + record.data().size());
+            }
+        }
+    }
+
+    private Node reference(Name name, long delta) {
+        var node = nodes.computeIfAbsent(name, absent -> new Node());
+        if (node.references == 0) bytes += NODE_BYTES + name.length();
+        node.references += (int) delta;
+        if (node.references == 0) {
+            nodes.remove(name);
+            bytes -= NODE_BYTES + name.length();
+        }
+        return node;
+    }
+}

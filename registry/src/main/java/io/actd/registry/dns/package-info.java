@@ -1,0 +1,14 @@
+/**
+ * An authoritative DNS server for the service instances in the local store. {@link io.actd.registry.dns.DnsServer} is the
+ * entry point.
+ *
+ * <pre>
+ * ListWatch --> ZoneUpdater --> RecordParser --> Zone <-- Responder <-- DnsPorts <-- UDP, TCP
+ * </pre>
+ *
+ * <p>Queries read only the zone, which is in memory.
+ */
+@NullMarked
+package io.actd.registry.dns;
+
+import org.jspecify.annotations.NullMarked;
