@@ -59,6 +59,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version> <!-- actd-junit5 is for JUnit 5 -->
     <archunit.version>1.5.1</archunit.version>
+    <lincheck.version>3.7</lincheck.version>
     <grpc.java.version>1.86.0</grpc.java.version>
     <netty.version>4.2.22.Final</netty.version>
     <swagger.version>2.1.22</swagger.version>

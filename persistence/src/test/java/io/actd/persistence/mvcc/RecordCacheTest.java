@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class RecordCacheTest {
 
@@ -42,18 +44,28 @@ class RecordCacheTest {
         assertFalse(none.copyTo(1, 0, new byte[0], 0, 0));
     }
 
+    /** Runs compiled code on real processors; {@link RecordCacheConcurrencyTest} controls the interleavings. */
     @Test
+    @Timeout(60)
     void recordsOverwrittenDuringReads_noReadReturnsOtherBytes() {
         var newest = new AtomicLong();
+        var reading = new AtomicBoolean(true);
         var writer = CompletableFuture.runAsync(() -> {
-            for (long main = 1; main <= 20_000; main++) {
+            for (long main = 1; reading.get(); main++) {
                 cache.put(main, 0, record(main));
                 newest.set(main);
             }
         });
-        // About 50 records fit, so these are next to be overwritten.
-        for (int i = 0; !writer.isDone(); i++) isCached(newest.get() - 40 - i % 20);
-        writer.join();
+        try {
+            for (int i = 0, hits = 0; hits < 1_000 || newest.get() < 20_000; i++) {
+                assertFalse(writer.isDone() || Thread.interrupted(), "only " + hits + " hits");
+                // About 50 records fit, so these are next to be overwritten.
+                if (isCached(newest.get() - 40 - i % 20)) hits++;
+            }
+        } finally {
+            reading.set(false);
+            writer.join();
+        }
     }
 
     /** Fails if the cache returns other bytes than were put. */
