@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
@@ -20,17 +23,27 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.slf4j.LoggerFactory;
 
 /** Foreign clients connect to the peer port of member 2. After each test, member 1 must still reach it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PeerPortTest {
     private static final byte[] PREFACE = "actd".getBytes(US_ASCII);
+
+    // Artery's stream IDs
+    private static final int CONTROL_STREAM = 1;
+    private static final int ORDINARY_STREAM = 2;
+    private static final int LARGE_STREAM = 3;
+    private static final int UNKNOWN_STREAM = 4;
 
     private final TcpMember one = TcpMember.start(1, TcpMember.freeUrl());
     private final TcpMember two = TcpMember.startWithCluster(2);
@@ -153,14 +166,48 @@ class PeerPortTest {
 
     @Test
     void noiseInArteryFrames_doesNotTerminateTheActorSystem() throws Exception {
-        var noise = new byte[3000];
         var random = new SplittableRandom(5);
-        for (int i = 0; i < 16; i++) {
-            random.nextBytes(noise);
-            noise[0] = (byte) (i % 2); // the version of Artery's header
-            var header = arteryFrameOf(noise.length);
-            header[4] = (byte) (1 + i / 4); // the stream ID
-            connect(header, noise);
+        var log = new ConcurrentLinkedQueue<String>();
+        var appender = new AppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                log.add(event.getFormattedMessage());
+            }
+        };
+        var arteryLog = (Logger) LoggerFactory.getLogger("org.apache.pekko.remote.artery");
+        appender.start();
+        arteryLog.addAppender(appender);
+        try {
+            for (int stream : new int[] {UNKNOWN_STREAM, LARGE_STREAM, ORDINARY_STREAM, CONTROL_STREAM}) {
+                for (int i = 0; i < 4; i++) {
+                    log.clear();
+                    var socket = sendNoise(stream, i % 2, random);
+                    switch (stream) {
+                        case UNKNOWN_STREAM -> two.await(() -> isClosed(socket));
+                        case LARGE_STREAM -> two.await(() -> log.toString().contains("Dropping large message"));
+                        default -> {
+                            // Artery drops some noise silently, but logs the unknown version of the frame that follows
+                            // it.
+                            var next = ByteBuffer.allocate(4 + 100).order(ByteOrder.LITTLE_ENDIAN);
+                            socket.getOutputStream()
+                                    .write(next.putInt(100).put((byte) 99).array());
+                            two.await(() -> log.toString().contains("protocol version [99]"));
+                        }
+                    }
+                }
+            }
+        } finally {
+            arteryLog.detachAppender(appender);
         }
+        assertEquals(Optional.empty(), CoordinatedShutdown.get(two.system).getShutdownReason());
+    }
+
+    private Socket sendNoise(int stream, int headerVersion, SplittableRandom random) throws IOException {
+        var noise = new byte[3000];
+        random.nextBytes(noise);
+        noise[0] = (byte) headerVersion;
+        var header = arteryFrameOf(noise.length);
+        header[4] = (byte) stream;
+        return connect(header, noise);
     }
 }
