@@ -22,6 +22,7 @@ final class Collector implements AutoCloseable {
 
     final BlockingQueue<Received> spans = new LinkedBlockingQueue<>();
     private final Server server;
+    private volatile boolean responding = true;
 
     Collector() throws IOException {
         var export = MethodDescriptor.<Empty, Empty>newBuilder()
@@ -34,12 +35,18 @@ final class Collector implements AutoCloseable {
                 .addService(ServerServiceDefinition.builder("opentelemetry.proto.collector.trace.v1.TraceService")
                         .addMethod(export, ServerCalls.<Empty, Empty>asyncUnaryCall((request, response) -> {
                             receive(request.getUnknownFields());
+                            if (!responding) return;
                             response.onNext(Empty.getDefaultInstance());
                             response.onCompleted();
                         }))
                         .build())
                 .build()
                 .start();
+    }
+
+    /** From now on exports are received but get no response, so the exporter waits for its timeout. */
+    void stopResponding() {
+        responding = false;
     }
 
     String address() {

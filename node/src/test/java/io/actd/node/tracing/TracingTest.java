@@ -1,6 +1,7 @@
 package io.actd.node.tracing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Actd;
@@ -23,6 +24,10 @@ class TracingTest {
     private static final String FREE = "http://127.0.0.1:0";
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
     private static final String PARENT = "b7ad6b7169203331";
+    private static final int SPANS_PER_PUT = 6;
+
+    /** The queue and one batch of OpenTelemetry's {@code BatchSpanProcessor}. */
+    private static final int BUFFERED_SPANS = 2_048 + 512;
 
     @TempDir
     Path dir;
@@ -67,7 +72,7 @@ class TracingTest {
             put(untraced);
             put(traced);
             var spans = new ArrayList<Received>();
-            while (spans.size() < 6) {
+            while (spans.size() < SPANS_PER_PUT) {
                 var span = collector.spans.poll(20, TimeUnit.SECONDS);
                 assertTrue(span != null, "only " + spans);
                 assertEquals(TRACE, span.trace());
@@ -94,17 +99,39 @@ class TracingTest {
     }
 
     @Test
-    void collectorIsDown_callsDoNotWait() throws Exception {
-        int port = Ports.free();
-        try (var member = member("127.0.0.1:" + port, 1_000_000);
+    void collectorRefusesConnections_callsSucceed() throws Exception {
+        try (var member = member("127.0.0.1:" + Ports.free(), 1_000_000);
                 var client = Client.builder()
                         .endpoints(member.clientUrls().getFirst())
                         .build()) {
-            // More spans than the queue holds.
-            var puts = Stream.generate(() -> client.getKVClient().put(bytes("k"), bytes("v")))
-                    .limit(500)
-                    .toArray(CompletableFuture[]::new);
-            CompletableFuture.allOf(puts).get(60, TimeUnit.SECONDS);
+            putConcurrently(client, 500);
         }
+    }
+
+    @Test
+    void collectorDoesNotRespond_callsDoNotWait() throws Exception {
+        int puts = 1_000;
+        try (var collector = new Collector();
+                var member = member(collector.address(), 1_000_000);
+                var client = Client.builder()
+                        .endpoints(member.clientUrls().getFirst())
+                        .build()) {
+            collector.stopResponding();
+            put(client);
+            assertNotNull(collector.spans.poll(20, TimeUnit.SECONDS), "no export is waiting");
+
+            putConcurrently(client, puts);
+
+            // Had the calls waited for room in the queue, no more than its capacity would be outstanding.
+            int outstanding = puts * SPANS_PER_PUT - collector.spans.size();
+            assertTrue(outstanding > BUFFERED_SPANS, outstanding + " spans are outstanding");
+        }
+    }
+
+    private static void putConcurrently(Client client, int count) throws Exception {
+        var puts = Stream.generate(() -> client.getKVClient().put(bytes("k"), bytes("v")))
+                .limit(count)
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(puts).get(60, TimeUnit.SECONDS);
     }
 }
