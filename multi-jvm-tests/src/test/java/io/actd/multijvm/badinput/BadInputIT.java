@@ -9,6 +9,7 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.BytesMethod;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.client.WatchStreamClient;
+import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -21,11 +22,6 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.testkit.check.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +47,8 @@ class BadInputIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long MAX_GROWTH_BYTES = 768L << 20;
     private static final String PUT = "/etcdserverpb.KV/Put";
+    private static final String PARTIAL_REQUESTS = "actd_memory_held_bytes{holder=\"requests\"}";
+    private static final String CONNECTIONS = "actd_memory_held_bytes{holder=\"connections\"}";
 
     @RegisterExtension
     static final Servers SERVERS = new Servers();
@@ -207,13 +205,31 @@ class BadInputIT {
 
     @Test
     void connectionResetsAmidRequests_areForgotten() {
-        for (int i = 0; i < 200; i++) {
-            RawHttp2 client = RawHttp2.connect(server.endpoint());
-            client.sendPreface()
-                    .call(1, i % 2 == 0 ? PUT : "/etcdserverpb.Watch/Watch", "application/grpc")
-                    .frame(RawHttp2.DATA, 0, 1, RawHttp2.grpcFrame(0, 1_000, new byte[i]));
-            client.reset();
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no memory budgets");
+        int calls = 200;
+        int sentBytes = 10_000;
+        Await.until("earlier requests are released", TIMEOUT, () -> metric(PARTIAL_REQUESTS) == 0);
+        double descriptors = metric("process_open_fds");
+        double connectionBytes = metric(CONNECTIONS);
+        List<RawHttp2> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < calls; i++) {
+                clients.add(RawHttp2.connect(server.endpoint())
+                        .sendPreface()
+                        .call(1, i % 2 == 0 ? PUT : "/etcdserverpb.Watch/Watch", "application/grpc")
+                        .frame(RawHttp2.DATA, 0, 1, RawHttp2.grpcFrame(0, sentBytes + 1, new byte[sentBytes])));
+            }
+            Await.until("the requests are held", TIMEOUT, () -> metric(PARTIAL_REQUESTS) >= calls * sentBytes);
+        } finally {
+            clients.forEach(RawHttp2::reset);
         }
+
+        Await.until("the requests are released", TIMEOUT, () -> metric(PARTIAL_REQUESTS) == 0);
+        Await.until("the connections are released", TIMEOUT, () -> metric(CONNECTIONS) <= connectionBytes);
+        Await.until(
+                "the watch streams are closed", TIMEOUT, () -> metric("etcd_debugging_mvcc_watch_stream_total") == 0);
+        // The member may have opened a few files meanwhile.
+        Await.until("the sockets are closed", TIMEOUT, () -> metric("process_open_fds") < descriptors + 10);
     }
 
     // CVE-2023-44487: requests that are cancelled at once
@@ -331,21 +347,10 @@ class BadInputIT {
     }
 
     private static long memory() {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/metrics"))
-                .timeout(Duration.ofSeconds(10))
-                .build();
-        try (HttpClient http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            return http.send(request, HttpResponse.BodyHandlers.ofLines())
-                    .body()
-                    .filter(line -> line.startsWith("process_resident_memory_bytes "))
-                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("no process_resident_memory_bytes"));
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        return (long) metric("process_resident_memory_bytes");
+    }
+
+    private static double metric(String name) {
+        return ScrapedMetrics.await(server, TIMEOUT).value(name).orElseThrow(() -> new AssertionError("no " + name));
     }
 }
