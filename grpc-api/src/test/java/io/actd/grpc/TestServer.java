@@ -31,9 +31,13 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +46,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.jar.JarFile;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -52,6 +57,14 @@ public final class TestServer implements AutoCloseable {
     /** The settings of a production process. */
     private static final String PEKKO =
             "pekko { io.tcp.register-timeout = 1 minute, stream.materializer.io.tcp.coalesce-writes = 0 }";
+
+    /** An actor system parses the manifests of all jars to compare Pekko's versions, which is half of the work of its start. */
+    private static final ClassLoader WITHOUT_MANIFESTS = new ClassLoader(TestServer.class.getClassLoader()) {
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.getResources(name);
+        }
+    };
 
     public static final long MEMBER_ID = 0x2e1259d415f2a040L;
 
@@ -130,8 +143,9 @@ public final class TestServer implements AutoCloseable {
                         opened -> {},
                         ready),
                 "actd",
-                BootstrapSetup.create(
-                        ConfigFactory.parseString(settings + "\n" + PEKKO).withFallback(ConfigFactory.load())));
+                BootstrapSetup.create(ConfigFactory.parseString(settings + "\n" + PEKKO)
+                                .withFallback(ConfigFactory.load(WITHOUT_MANIFESTS)))
+                        .withClassloader(WITHOUT_MANIFESTS));
         var member = view.apply(ready.get(30, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var api = new ApiServer(system, member, config, metrics, serving::get);
