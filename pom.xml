@@ -73,7 +73,8 @@
     <maven.source.skip>true</maven.source.skip>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
-    <!-- Tests with this tag are left to testing/soak. -->
+    <aot.tools.skip>${aot.skip}</aot.tools.skip>
+    <!-- Tests with this tag are left to testing/soak. Maven runs those tagged slow, which ./check runs only on request. -->
     <excluded.tags>soak</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
@@ -81,11 +82,16 @@
     <test.startup.args>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
     <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s</testkit.timeouts>
-    <test.jvms>2</test.jvms>
-    <!-- Brings the long classes to the front: one that begins last keeps everything waiting. -->
-    <test.order>alphabetical</test.order>
+    <!-- The number of JVMs among which the test classes of a module are divided; with test.reuse.jvms=false, each gets its own. -->
+    <test.jvms>1</test.jvms>
+    <test.reuse.jvms>true</test.reuse.jvms>
+    <test.gc.args>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</test.gc.args>
+    <test.module.args/>
+    <!-- All options of a JVM that runs tests, for Surefire, Failsafe and ./check. A module overrides the parts. -->
+    <test.args>-ea ${test.jvm.args} ${test.jit.args} ${test.gc.args} ${test.module.args}</test.args>
     <!-- false in ./check, whose Maven has the options that Error Prone needs: one javac for all modules takes half the time. -->
     <javac.fork>true</javac.fork>
+    <errorprone.args/>
     <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
     <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${test.startup.args} ${testkit.timeouts} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
@@ -232,7 +238,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${test.jit.args} -XX:+UseSerialGC</argLine>
+            <argLine>${test.args}</argLine>
+            <reuseForks>${test.reuse.jvms}</reuseForks>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <useManifestOnlyJar>false</useManifestOnlyJar>
           </configuration>
@@ -268,11 +275,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm.args} ${test.jit.args} -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</argLine>
+          <argLine>${test.args}</argLine>
           <excludedGroups>${excluded.tags}</excludedGroups>
           <!-- Many tests wait for elections and timers: classes run in several JVMs beside each other. -->
           <forkCount>${test.jvms}</forkCount>
-          <runOrder>${test.order}</runOrder>
+          <reuseForks>${test.reuse.jvms}</reuseForks>
         </configuration>
       </plugin>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
@@ -298,6 +305,41 @@
         </plugins>
       </build>
     </profile>
+    <!-- Maven builds no module before the tests of its dependencies have ended. So ./check lets it only build, and runs JUnit's
+         console launcher with the settings that this profile writes as the last step of each module, one per line. -->
+    <profile>
+      <id>check</id>
+      <properties><skipTests>true</skipTests></properties>
+      <dependencies>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-settings</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>sh</executable>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>-ec</argument>
+                    <argument>mkdir -p target; cd target; printf '%s\n' "$@" &gt;test-settings.new; mv test-settings.new test-settings</argument>
+                    <argument>sh</argument>
+                    <argument>${test.jvms}</argument>
+                    <argument>${test.reuse.jvms}</argument>
+                    <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                    <classpath/>
+                    <argument>${test.args}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Error Prone and NullAway as errors. On unless -Dfast is given. -->
     <profile>
       <id>quality</id>
@@ -312,7 +354,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddressSelection:OFF -Xep:InlineMeSuggester:OFF -Xep:JavaDurationGetSecondsToToSeconds:OFF -Xep:JavaUtilDate:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddressSelection:OFF -Xep:InlineMeSuggester:OFF -Xep:JavaDurationGetSecondsToToSeconds:OFF -Xep:JavaUtilDate:OFF<!-- later options override earlier ones --> ${errorprone.args}</arg>
                 <!-- A module is compiled before javac's own code is worth a second compiler and a second collector. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>

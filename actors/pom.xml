@@ -6,7 +6,7 @@
   <name>actd actors</name>
   <description>Who does the work: Raft roles, WAL writer, applier, lessor, watch hub and streams</description>
 
-  <properties><test.jvms>4</test.jvms></properties>
+  <properties><test.jvms>2</test.jvms></properties>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId></dependency>

@@ -5,7 +5,7 @@
   <artifactId>actd-grpc-api</artifactId>
   <name>actd grpc-api</name>
   <description>The etcd API on the wire: gRPC services, health, plain HTTP endpoints, error texts</description>
-  <properties><test.order>reversealphabetical</test.order></properties>
+  <properties><test.jvms>2</test.jvms></properties>
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary.version}</artifactId></dependency>

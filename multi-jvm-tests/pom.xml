@@ -10,6 +10,9 @@
     <!-- actd: the packaged product. etcd: the etcd of testing/bench/get-etcd, to check the tests themselves. -->
     <target>actd</target>
     <actd.command>${project.basedir}/../bin/actd</actd.command>
+    <!-- The heap holds all responses that the clients received, until the checkers have read them. -->
+    <test.gc.args>-Xmx2g</test.gc.args>
+    <test.module.args>-Dtarget=${target} "-Dactd.command=${actd.command}"</test.module.args>
   </properties>
 
   <dependencies>
@@ -31,48 +34,9 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- The heap holds all responses that the clients received, until the checkers have read them. -->
-          <argLine>${test.jvm.args} -Xmx2g ${test.jit.args}</argLine>
-          <environmentVariables><ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS></environmentVariables>
-          <systemPropertyVariables combine.children="append">
-            <target>${target}</target>
-            <actd.command>${actd.command}</actd.command>
-          </systemPropertyVariables>
-        </configuration>
+        <configuration><environmentVariables><ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS></environmentVariables></configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- For parallel builds (mvn -T 2 -Dfaults.last): fault tests need the built package and idle CPUs, so they run after
-         these modules. Nothing of these modules is on the class path. -->
-    <profile>
-      <id>last</id>
-      <activation><property><name>faults.last</name></property></activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-simulation</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-examples</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-bench</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

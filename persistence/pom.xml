@@ -6,7 +6,6 @@
   <name>actd persistence</name>
   <description>Durable state: the WAL, snapshots, the MVCC store and the state machine</description>
 
-  <properties><test.jvms>3</test.jvms></properties>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-raft</artifactId></dependency>

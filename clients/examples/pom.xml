@@ -10,6 +10,15 @@
     <!-- As in actd-pekko. -->
     <pekko.version>1.2.1</pekko.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>
+    <!-- ConsumerIT runs this Maven again. -->
+    <test.module.args>
+      -Dactd.version=${project.version}
+      "-Dconsumer.jvm.options=-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${test.startup.args} ${test.jit.args}"
+      "-Dconsumer.maven.home=${maven.home}"
+      "-Dconsumer.maven.repository=${settings.localRepository}"
+      "-Dconsumer.maven.settings=${session.request.userSettingsFile.path}"
+      -Dconsumer.maven.network=offline=${settings.offline}
+    </test.module.args>
   </properties>
 
   <dependencies>
@@ -33,17 +42,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- ConsumerIT runs this Maven again. -->
-          <systemPropertyVariables combine.children="append">
-            <actd.version>${project.version}</actd.version>
-            <consumer.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${test.startup.args} ${test.jit.args}</consumer.jvm.options>
-            <consumer.maven.home>${maven.home}</consumer.maven.home>
-            <consumer.maven.repository>${settings.localRepository}</consumer.maven.repository>
-            <consumer.maven.settings>${session.request.userSettingsFile.path}</consumer.maven.settings>
-            <consumer.maven.network>offline=${settings.offline}</consumer.maven.network>
-          </systemPropertyVariables>
-        </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>

@@ -8,6 +8,8 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.source.skip>false</maven.source.skip>
+    <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. -->
+    <test.reuse.jvms>false</test.reuse.jvms>
   </properties>
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId></dependency>
@@ -48,8 +50,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. -->
-        <configuration><reuseForks>false</reuseForks></configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>

@@ -5,7 +5,8 @@
   <artifactId>actd-simulation</artifactId>
   <name>actd simulation</name>
   <description>Deterministic simulation of a whole cluster on one thread in virtual time</description>
-  <properties><test.jvms>1</test.jvms></properties>
+  <!-- Most objects of a simulation are short-lived. -->
+  <properties><test.gc.args>-XX:+UseSerialGC -Xmn512m</test.gc.args></properties>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
@@ -14,13 +15,4 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <!-- Two parallel simulations keep two CPUs busy, and most of their objects are short-lived. -->
-        <configuration><argLine>${test.jvm.args} -XX:+UseSerialGC -Xmn512m ${test.jit.args}</argLine></configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A RangeStream whose revision is compacted while it is under way. */
+@Tag("slow")
 class CompactedRangeStreamTest {
     private static final int KEY_VALUES = 500;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[100_000]);

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class DefragmentTest {
     }
 
     @Test
+    @Tag("slow")
     void muchCompactedSpace_isReclaimedAutomatically() throws Exception {
         putAndCompact(300);
         var state = server.member().state();

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class StreamCallsTest {
     }
 
     @Test
+    @Tag("slow")
     void thousandsOfWatchesOpenedAndCancelled_leaveConnectionAndOthersUnharmed() throws Exception {
         var otherWatch = new ReceivedResponses<WatchRequest, WatchResponse>();
         watch(server.channel(), otherWatch).onNext(create("witness"));

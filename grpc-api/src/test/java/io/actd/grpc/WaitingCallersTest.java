@@ -50,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class WaitingCallersTest {
     }
 
     @Test
+    @Tag("slow")
     void eachRelease_wakesTheNextWaiter() throws Exception { // spec LK-5
         List<ReceivedResponses<LockRequest, LockResponse>> calls = new ArrayList<>();
         for (int i = 1; i <= 200; i++) {

@@ -22,12 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests certificate and password authentication over TLS while members are killed and restarted (spec A-20 to A-26).
  */
+@Tag("slow")
 class AccessIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

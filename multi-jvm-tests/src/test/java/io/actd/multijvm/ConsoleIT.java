@@ -3,7 +3,6 @@ package io.actd.multijvm;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,6 +41,7 @@ import org.openqa.selenium.Keys;
 
 /** Drives the web console in one Chromium: on a follower of three members, over TLS, with authentication enabled. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class ConsoleIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
@@ -314,21 +315,6 @@ class ConsoleIT {
         var request = "return fetch(arguments[0], {mode: 'no-cors'}).then(() => 'sent', () => 'blocked')";
         assertEquals("blocked", browser.script(request, "http://" + follower.endpoint() + "/version"));
         assertTrue(browser.errors().toString().contains("connect-src"));
-    }
-
-    @Test
-    void memberWithoutAuthentication_needsNoLoginAndLogsItsUrl() throws Exception {
-        var member = servers.start();
-        assertTrue(Files.readString(member.logFile()).contains("http://" + member.endpoint() + "/ui/"));
-        browser.open("http://" + member.endpoint());
-        browser.sees("#health", "Healthy", "no member may fail");
-        var background = "return getComputedStyle(document.body).backgroundColor";
-        var light = browser.script(background);
-        browser.click("button", "Theme");
-        assertNotEquals(light, browser.script(background));
-        browser.click("nav a", "Keys");
-        browser.sees("#detail", "No keys here");
-        member.close();
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members with the heap of a 256 MiB container stop accepting keys before it is full, and keep working at that limit. */
+@Tag("slow")
 class FullHeapIT {
     private static final Map<String, String> SMALL_HEAP =
             Map.of("ACTD_JAVA_OPTS", "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2");

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Many large values in a small heap: a member bounds the bytes it holds in memory. */
-@Tag("soak")
 @Isolated
+@Tag("slow")
 class LargeValuesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int CLIENTS = 20;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A disk is lost, corrupted, copied or rolled back, and the member is restarted with its unchanged command line
  * (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
  */
+@Tag("slow")
 class LostDiskIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 60));
     private static final String WAITING = "waiting for other members";

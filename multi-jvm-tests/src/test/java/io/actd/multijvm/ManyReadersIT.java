@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Many clients read all keys at once. Together their responses are larger than the member's heap. */
 @Isolated
-@Tag("soak")
+@Tag("slow")
 class ManyReadersIT {
     private static final int CLIENTS = 100;
     private static final int KEYS = 30_000;

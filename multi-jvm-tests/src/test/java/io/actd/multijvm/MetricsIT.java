@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * (operations.md §8).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class MetricsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MORE_THAN_THE_LOG_KEEPS = 300;

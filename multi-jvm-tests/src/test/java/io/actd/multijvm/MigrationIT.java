@@ -33,7 +33,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every step of {@code docs/operations/migration.md}, with the etcd version whose API actd serves. */
 class MigrationIT {
-    private static final int KEYS = 100_000;
     private static final int KEYS_PER_TXN = 100;
     private static final long LEASE = 0x1234567890L;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -138,10 +137,20 @@ class MigrationIT {
     }
 
     @Test
+    @Tag("slow")
     void etcdCluster_migratesToActdAndBack() throws Exception {
-        var etcd = servers.configureCluster(ServerUnderTest.ETCD, 3);
+        migrateAndReturn(3, 100_000);
+    }
+
+    @Test
+    void singleEtcdMember_migratesToActdAndBack() throws Exception {
+        migrateAndReturn(1, 2_000);
+    }
+
+    private void migrateAndReturn(int size, int keys) throws Exception {
+        var etcd = servers.configureCluster(ServerUnderTest.ETCD, size);
         var members = start(etcd);
-        fill(members.getFirst(), KEYS);
+        fill(members.getFirst(), keys);
         Members.awaitEqualHashes(members);
         var before = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class ReadmeIT {
     }
 
     @Test
+    @Tag("slow")
     void clusterSection_works() throws IOException {
         run("export ETCD_ELECTION_TIMEOUT=3000"); // a leadership transfer must finish within it
         runSection("Run a cluster");

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the startup of members: where they listen, and which ports are open before they are ready (operations.md §5,
  * §7).
  */
+@Tag("slow")
 class StartIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}200";

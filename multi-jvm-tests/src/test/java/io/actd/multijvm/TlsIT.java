@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** TLS between members and with real clients (spec OP-110 to OP-117). */
+@Tag("slow")
 class TlsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

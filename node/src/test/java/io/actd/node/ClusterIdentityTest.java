@@ -66,6 +66,7 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("slow")
     void firstMemberWipedAndNotWrittenTo_rejoins() throws Exception {
         var members = grow(3);
         members.get(1).close();

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ class DeploymentsTest {
                 "openshift.flags",
                 "bitnami.flags"
             })
+    @Tag("slow")
     void generatedSettings_startAndRestartAMember(String deployment) throws Exception {
         var ca = new TestCa(dir, "ca.crt");
         for (var name : List.of("server", "peer", "client")) ca.issue(name, name, "localhost", "127.0.0.1");

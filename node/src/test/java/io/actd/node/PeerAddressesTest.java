@@ -66,6 +66,7 @@ class PeerAddressesTest {
     }
 
     @Test
+    @Tag("slow")
     void tlsRestartWithoutInitialFlags_servesAndCanBeJoined() throws Exception {
         // On a busy host, the new member would otherwise form a separate Pekko cluster.
         overrides = ConfigFactory.parseString("pekko.cluster.seed-node-timeout = 30 s");

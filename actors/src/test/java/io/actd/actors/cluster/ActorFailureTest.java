@@ -53,6 +53,7 @@ class ActorFailureTest {
     /** A network actor loses the current message, and the Raft core resends it. */
     @ParameterizedTest
     @ValueSource(strings = {"peer", "reachability-monitor"})
+    @Tag("slow")
     void networkActorThrows_memberKeepsServing(String actor) {
         try (var cluster = TestCluster.overSockets(dir, 1024)) {
             var member = cluster.member(1);

@@ -127,6 +127,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void senderFails_snapshotIsResent() {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var failures = new AtomicInteger();
@@ -256,6 +257,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void restartedLeaderLacksEntries_sendsSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -275,6 +277,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void slowButConnectedFollower_getsNoSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();

@@ -146,6 +146,7 @@ class ClusterTest {
 
     /** Messages are lost as in a connection that breaks. */
     @Test
+    @Tag("slow")
     void forwardedProposalIsLost_isResentAndAppliedOnce() {
         try (var cluster = TestCluster.ofThree(dir)) {
 
@@ -272,6 +273,7 @@ class ClusterTest {
 
     /** Over TCP: a message that overflows the queue to a peer is lost, and the leader resends its entries. */
     @Test
+    @Tag("slow")
     void peerQueueOverflows_isCountedAndNothingIsLost() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 2)) {
             cluster.assertAllEqual();

@@ -11,6 +11,7 @@ import io.actd.protocol.ServerVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ class ClusterVersionTest {
     }
 
     @Test
+    @Tag("slow")
     void olderMember_holdsVersionBackUntilUpgraded() {
         try (var cluster = TestCluster.ofVersions(dir, "3.6.0", "3.6.4", "3.5.1")) {
             cluster.all().forEach(TestMember::start);

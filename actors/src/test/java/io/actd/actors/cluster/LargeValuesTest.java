@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class LargeValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void writesExceedLogBudget_logStaysBoundedAndFollowerCatchesUp() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var away = cluster.follower();

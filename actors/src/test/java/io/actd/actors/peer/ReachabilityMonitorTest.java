@@ -21,6 +21,7 @@ class ReachabilityMonitorTest {
     }
 
     @Test
+    @Tag("slow")
     void memberStops_isUnreachableUntilItRejoins() {
         TcpMember.introduceAll(one, two, three);
         for (var member : List.of(one, two, three)) awaitAllReachable(member);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -177,6 +178,7 @@ class TcpNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionIsSilent_isClosedAndDialedAgain() throws Exception {
         var proxy = connectThroughProxy();
         one.lost.clear();

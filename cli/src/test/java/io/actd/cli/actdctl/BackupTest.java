@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A continuous backup of a real member, and members that start from it. */
+@Tag("slow")
 class BackupTest {
     @TempDir
     Path directory;

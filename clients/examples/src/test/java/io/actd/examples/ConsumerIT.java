@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * pages name. The code around the examples is in {@code src/test/resources/consumer}.
  */
 @ActdTest
+@Tag("slow")
 class ConsumerIT {
     private static final List<String> JAVA_PAGES = List.of("README.md", "docs/reference/java-client.md");
     private static final List<String> PEKKO_PAGES = List.of("docs/reference/pekko.md");

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class ExamplesIT {
     }
 
     @Test
+    @Tag("slow")
     void findServices_printsRegisteredAddress(ActdCluster cluster) throws Exception {
         var process = run(FindServices.class, cluster.endpoints(), "10.0.0.7:8080");
         process.awaitExit();
@@ -101,6 +103,7 @@ class ExamplesIT {
     }
 
     @Test
+    @Tag("slow")
     void electLeader_eachInstanceLeadsInTurn(ActdCluster cluster) throws Exception {
         for (var process : List.of(
                 run(ElectLeader.class, cluster.endpoints(), "one"),
@@ -111,6 +114,7 @@ class ExamplesIT {
     }
 
     @Test
+    @Tag("slow")
     void salesProjectionKilled_countsEachSaleOnce(ActdCluster cluster, @TempDir Path dir) throws Exception {
         var database = "jdbc:h2:" + dir.resolve("sales") + ";WRITE_DELAY=0";
         var first = run(SalesProjection.class, cluster.endpoints(), database, "apple", "pear", "apple");
@@ -125,6 +129,7 @@ class ExamplesIT {
     }
 
     @Test
+    @Tag("slow")
     void singletonNodeKilled_anotherNodeRunsAuditor(ActdCluster cluster) throws Exception {
         var nodes = new ArrayList<ExampleProcess>();
         for (int i = 0; i < 3; i++) nodes.add(run(ClusterNode.class, cluster.endpoints()));

@@ -14,6 +14,7 @@ import io.actd.testkit.Ports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -71,6 +72,7 @@ class AdminTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void usersAndRoles_controlAccess() {
         var auth = store.auth();
         auth.addUser("root", "secret");

@@ -104,6 +104,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionBreaksUnderWrites_noneIsAppliedTwice() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var client = Store.connect(

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests authentication and TLS. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SecurityTest {
     @TempDir
     Path dir;

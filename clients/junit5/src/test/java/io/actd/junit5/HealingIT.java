@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Each test leaves the cluster broken, and the next one needs every member. */
 @ActdTest(members = 3)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class HealingIT {
     @BeforeEach
     void writeThroughEveryMember(ActdCluster cluster, Store store) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ActdTest
+@Tag("slow")
 class ClusterJoinIT {
     private static void terminate(List<ActorSystem> systems) {
         systems.forEach(ActorSystem::terminate);

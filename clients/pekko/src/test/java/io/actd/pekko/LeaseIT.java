@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ActdTest(members = 3)
+@Tag("slow")
 class LeaseIT {
     private static final String TIMEOUTS = "actd.session-timeout = 30s, actd.lease.lease-operation-timeout = 10s";
 

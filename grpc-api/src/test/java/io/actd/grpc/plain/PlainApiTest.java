@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -300,6 +301,7 @@ class PlainApiTest {
     }
 
     @Test
+    @Tag("slow")
     void revisionTooLargeForMemory_hasItsIdOnlyOnTheLastEvent() throws Exception {
         var keys = IntStream.range(10, 22)
                 .mapToObj(i -> "big/" + i + "k".repeat(1 << 20))

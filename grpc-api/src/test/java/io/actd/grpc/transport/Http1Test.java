@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class Http1Test {
     }
 
     @Test
+    @Tag("slow")
     void clientReadsLate_getsEveryResponseIntact() throws IOException {
         sendRequest(post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(15_000) + "\"}", ""));
         var range = post("kv/range", KEY, "");

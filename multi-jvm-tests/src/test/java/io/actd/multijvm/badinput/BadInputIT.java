@@ -101,6 +101,7 @@ class BadInputIT {
     }
 
     @Test
+    @Tag("slow")
     void randomBytes_neverHarm() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 500; i++) {

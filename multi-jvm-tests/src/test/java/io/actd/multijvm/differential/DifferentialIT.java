@@ -2,6 +2,7 @@ package io.actd.multijvm.differential;
 
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -9,8 +10,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DifferentialIT {
     private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
 
+    @Test
+    void fewRandomRequests_getSameResponses() {
+        DifferentialRun.freshServers(6, 400).difference().ifPresent(Assertions::fail);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = 1)
+    @Tag("slow")
     void randomRequests_getSameResponses(long seed) {
         compare(seed);
     }

@@ -7,11 +7,13 @@ import io.actd.multijvm.cluster.DowntimeLimit;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
+@Tag("slow")
 class LeaderPartitionedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
+@Tag("slow")
 class LeaderPausedIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -2,11 +2,13 @@ package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
+@Tag("slow")
 class WholeClusterKilledIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void discoveryClusterWithTlsAndAuth_isReached() throws Exception {
         new TestCa(dir, "ca.crt").issue("own", "own", "127.0.0.1");
         var own = flags("secure");

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -53,6 +54,7 @@ final class LevelDbBackendTest {
     }
 
     @Test
+    @Tag("slow")
     void repeatedReopen_detectsTheEngineAndKeepsRecords() {
         var model = new TreeMap<String, String>();
         for (int round = 0; round < 6; round++) {

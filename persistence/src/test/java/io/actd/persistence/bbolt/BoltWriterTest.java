@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,7 @@ class BoltWriterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 100, 5000, 100_000})
+    @Tag("slow")
     void pageCountOfDryRun_isExactlyEnough(int count) throws IOException {
         var random = new Random(count);
         var buckets = Map.of(

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limit of the index is only as good as its estimate, so this compares the estimate with the heap. */
 @Isolated
+@Tag("slow")
 final class KeyIndexMemoryTest {
     @ParameterizedTest
     @CsvSource({

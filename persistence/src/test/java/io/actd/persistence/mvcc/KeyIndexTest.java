@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +123,7 @@ class KeyIndexTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 500, 200_000})
+    @Tag("slow")
     void loadedIndex_equalsTheWrittenOneAndAcceptsMoreKeys(int names) {
         var random = new Random(names);
         var builder = new IndexBuilder(200_000);

@@ -25,6 +25,7 @@ import io.actd.protocol.extension.UndoResponse;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Undo of the keys from {@code b} to {@code y}. */
@@ -153,6 +154,7 @@ class UndoTest {
     }
 
     @Test
+    @Tag("slow")
     void largeDeletedTree_isRestoredUpToTheLimit() {
         var puts = txn();
         for (int i = 0; i < UndoPlan.MAX_KEYS; i++) puts.addSuccess(op(put("k" + i, "v")));

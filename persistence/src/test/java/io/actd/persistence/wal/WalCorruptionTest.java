@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A torn tail is truncated, and all other corruption is reported with its location (scenarios D12, D15). */
@@ -85,6 +86,7 @@ class WalCorruptionTest {
     }
 
     @Test
+    @Tag("slow")
     void anyFlippedBit_isFoundOrHarmless() throws IOException { // scenario D15
         var small = WalOptions.DEFAULTS.withSegmentBytes(1024);
         var zeros = new Entry(1, 2, Entry.Type.NORMAL, Payload.of(new byte[700])); // holds a whole zero sector

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,6 +38,7 @@ class WalCrashTest {
 
     @ParameterizedTest
     @MethodSource("failpoints")
+    @Tag("slow")
     void crashAtFailpoint_losesNothingAcknowledged(String failpoint) {
         int reached = 0;
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The seeds that each {@code ./check} runs. A failure prints its command, and the first failure also that of a smaller
+ * The seeds that {@code ./check} runs. A failure prints its command, and the first failure also that of a smaller
  * simulation.
  */
 class SimulationTest {
@@ -73,6 +73,15 @@ class SimulationTest {
     }
 
     @Test
+    void firstSeeds_violateNoInvariant() {
+        var summary = run(seeds(1, 6), false);
+
+        assertNoneFailed(summary);
+        assertEquals(6, summary.seeds());
+    }
+
+    @Test
+    @Tag("slow")
     void mixedFaultSeeds_violateNoInvariant() {
         long startNanos = System.nanoTime();
         var summary = run(seeds(1, SEEDS), false);
@@ -86,6 +95,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void sameSeed_producesSameTrace() {
         var summary = run(seeds(SEEDS + 1, SEEDS + TWICE), true);
         assertNoneFailed(summary);

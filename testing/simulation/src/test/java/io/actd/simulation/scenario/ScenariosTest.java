@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +40,7 @@ class ScenariosTest {
 
     @ParameterizedTest
     @MethodSource("simulated")
+    @Tag("slow")
     void scenario_meetsRequirementsWithoutViolations(String name) {
         var result = ScenarioResult.of(Scenarios.named(name), SEEDS);
         // Some scenarios need one more seed to reach all required events.
