@@ -4,7 +4,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.mvcc.MvccStore.CompactionRun;
+import io.actd.persistence.mvcc.PhysicalCompaction;
 import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.state.StateMachine;
@@ -90,7 +90,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private String currentName;
     private boolean awaitingFlush;
     private boolean defragmenting;
-    private @Nullable CompactionRun run;
+    private @Nullable PhysicalCompaction run;
     private long compactionStartNanos;
 
     private StoreFlusher(

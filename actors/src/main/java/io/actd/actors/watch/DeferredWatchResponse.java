@@ -1,7 +1,8 @@
 package io.actd.actors.watch;
 
-import io.actd.persistence.mvcc.RevisionReader;
-import io.actd.persistence.mvcc.RevisionReader.Change;
+import io.actd.persistence.mvcc.HistoryReader;
+import io.actd.persistence.mvcc.HistoryReader.Change;
+import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.List;
  */
 public final class DeferredWatchResponse {
     /** The position after the last chunk. */
-    public static final int END = RevisionReader.END;
+    public static final int END = Integer.MAX_VALUE;
 
     /**
      * Consecutive events of the response.
@@ -26,7 +27,7 @@ public final class DeferredWatchResponse {
      */
     public record Chunk(List<Event> events, int sub, int next) {}
 
-    private final RevisionReader reader;
+    private final HistoryReader reader;
     private final WatchSpec spec;
     private final WatchResponse head;
     private final Extent extent;
@@ -34,7 +35,7 @@ public final class DeferredWatchResponse {
     /** The events that belong to one response. */
     record Extent(int firstSub, int lastSub, int events, long fieldBytes) {}
 
-    DeferredWatchResponse(RevisionReader reader, WatchSpec spec, WatchResponse head, Extent extent) {
+    DeferredWatchResponse(HistoryReader reader, WatchSpec spec, WatchResponse head, Extent extent) {
         this.reader = reader;
         this.spec = spec;
         this.head = head;
@@ -62,12 +63,13 @@ public final class DeferredWatchResponse {
 
     /** The events from a position on: as many as fit into {@code maxBytes}, or a single larger one. Repeatable. */
     public Chunk read(int position, long maxBytes) {
-        var page = reader.read(position, maxBytes);
-        List<Change> wanted = page.changes().stream()
-                .filter(change -> change.sub() <= extent.lastSub() && spec.wants(change.event()))
-                .toList();
-        int sub = wanted.isEmpty() ? position : wanted.getFirst().sub();
-        return new Chunk(reader.events(wanted), sub, page.nextSub() > extent.lastSub() ? END : page.nextSub());
+        var span = Span.within(head.getHeader().getRevision(), position, extent.lastSub());
+        var page = reader.read(span, event -> spec.fieldBytes(event, reader), maxBytes);
+        var events =
+                reader.withPrevious(page.changes().stream().map(Change::event).toList());
+        int sub = events.isEmpty() ? position : page.changes().getFirst().sub();
+        return new Chunk(
+                events, sub, page.rest().isEmpty() ? END : page.rest().from().subLimit());
     }
 
     /** Reads the whole response into memory, which needs more than {@link #sizeBytes} of heap. */

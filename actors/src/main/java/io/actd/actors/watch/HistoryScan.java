@@ -1,10 +1,14 @@
 package io.actd.actors.watch;
 
+import io.actd.persistence.mvcc.HistoryReader;
+import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.MvccStore.HistoryPage;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * Reads one page of history for several watches of a stream that lag by about the same amount. Immutable. It blocks, so
@@ -21,11 +25,9 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
      * The result of a scan.
      *
      * @param storeRevision store revision when the scan started, for the response headers (spec W-16)
-     * @param compacted whether the read failed because of a compaction; cursors below {@code compactedRevision} cannot
-     *     continue
-     * @param selected one element per cursor, in order; empty if {@code compacted}
+     * @param selected one element per cursor, in order; empty if a compaction has passed the oldest cursor
      */
-    record Result(long storeRevision, boolean compacted, long compactedRevision, List<Selected> selected) {}
+    record Result(long storeRevision, List<Selected> selected) {}
 
     /**
      * The events for one cursor.
@@ -42,35 +44,48 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
         for (var cursor : cursors) ranges.computeIfAbsent(cursor.spec().range(), () -> cursor);
         // Previous key-values take about half of the capacity, so that reading more would be wasted.
         boolean prevKv = cursors.stream().anyMatch(cursor -> cursor.spec().prevKv());
-        var page = store.boundedHistory(from, to, ranges::covers, maxRevisions, prevKv ? maxBytes / 2 : maxBytes);
-        if (page.error() != null) return new Result(to, true, store.compactedRevision(), List.of());
+        ToLongFunction<Event> heapBytes = event -> ranges.covers(event.getKv().getKey())
+                ? event.getSerializedSize() + RevisionEvents.EVENT_OVERHEAD_BYTES
+                : 0;
+        HistoryReader.Page page;
+        try {
+            page = store.history(from, false).read(Span.of(from, to), heapBytes, prevKv ? maxBytes / 2 : maxBytes);
+        } catch (ReadCompactedException e) {
+            return new Result(to, List.of());
+        }
+        var revisions = page.revisions();
+        long next = page.rest().from().main();
+        boolean firstIsLarge = next == from && !page.rest().isEmpty();
         var selected = new ArrayList<Selected>(cursors.size());
         long capacity = maxBytes;
         for (var cursor : cursors) {
-            selected.add(select(cursor, page, capacity, store));
+            if (firstIsLarge && cursor.from() == from) selected.add(new Selected(List.of(), 0, from, true));
+            else selected.add(select(cursor, revisions, next, capacity, store));
             capacity -= selected.getLast().bytes();
         }
-        return new Result(to, false, 0, selected);
+        return new Result(to, selected);
     }
 
-    /** Selects whole revisions while they fit into {@code capacity} bytes. */
-    private Selected select(Cursor cursor, HistoryPage page, long capacity, MvccStore store) {
+    /** Selects from the revisions below {@code next} while they fit into {@code capacity} bytes. */
+    private Selected select(Cursor cursor, List<RevisionEvents> revisions, long next, long capacity, MvccStore store) {
         var spec = cursor.spec();
         var events = new ArrayList<Event>();
         var inRange = new ArrayList<Event>();
         long bytes = 0;
-        for (var revision : page.revisions()) {
-            if (revision.revision() < cursor.from()) continue;
+        for (int i = 0; i < revisions.size(); i++) {
+            long revision = revisions.get(i).revision();
+            if (revision < cursor.from()) continue;
             inRange.clear();
-            for (var event : revision.events()) {
+            for (var event : revisions.get(i).events()) {
                 if (spec.range().contains(event.getKv().getKey())) inRange.add(event);
             }
-            long more = spec.heapBytes(inRange, store);
-            if (bytes + more > capacity) return new Selected(events, bytes, revision.revision(), more > maxBytes);
-            events.addAll(spec.select(inRange, store));
+            if (inRange.isEmpty()) continue;
+            long more = spec.heapBytes(inRange, revision, store);
+            if (i >= maxRevisions || bytes + more > capacity)
+                return new Selected(events, bytes, revision, more > maxBytes);
+            events.addAll(spec.select(inRange, revision, store));
             bytes += more;
         }
-        long next = Math.max(cursor.from(), page.nextRevision());
-        return new Selected(events, bytes, next, page.nextIsLarge() && next == page.nextRevision());
+        return new Selected(events, bytes, Math.max(cursor.from(), next), false);
     }
 }

@@ -1,6 +1,5 @@
 package io.actd.actors.watch;
 
-import com.google.protobuf.CodedOutputStream;
 import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
 import java.util.ArrayList;
@@ -49,14 +48,6 @@ final class ResponseQueue {
         settings.budget().acquire(size);
     }
 
-    /** Adds a response with events, fragmented if it is large and the client allows that (spec W-18). */
-    void addEvents(WatchResponse response, boolean mayFragment) {
-        boolean large =
-                response.getSerializedSize() >= settings.response().fragmentBytes() && response.getEventsCount() > 1;
-        if (mayFragment && large) fragments(response).forEach(this::add);
-        else add(response);
-    }
-
     /** Returns whether every added response has been sent to the sink. */
     boolean isFlushed() {
         return queue.isEmpty();
@@ -98,25 +89,5 @@ final class ResponseQueue {
         bytes = 0;
         busy = true;
         sink.send(batch);
-    }
-
-    private List<WatchResponse> fragments(WatchResponse response) {
-        var frame = response.toBuilder().clearEvents().setFragment(true).build();
-        var fragments = new ArrayList<WatchResponse>();
-        var fragment = frame.toBuilder();
-        int size = frame.getSerializedSize();
-        for (var event : response.getEventsList()) {
-            int more = CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
-            if (fragment.getEventsCount() > 0
-                    && size + more >= settings.response().fragmentBytes()) {
-                fragments.add(fragment.build());
-                fragment = frame.toBuilder();
-                size = frame.getSerializedSize();
-            }
-            fragment.addEvents(event);
-            size += more;
-        }
-        fragments.add(fragment.setFragment(false).build());
-        return fragments;
     }
 }

@@ -1,9 +1,11 @@
 package io.actd.actors.watch;
 
-import com.google.protobuf.CodedOutputStream;
 import io.actd.actors.watch.DeferredWatchResponse.Extent;
-import io.actd.persistence.mvcc.RevisionReader;
+import io.actd.persistence.mvcc.HistoryReader;
+import io.actd.persistence.mvcc.HistoryReader.Span;
+import io.actd.persistence.mvcc.ReadRevision;
 import io.actd.protocol.api.WatchResponse;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,53 +13,54 @@ import org.jspecify.annotations.Nullable;
  * {@code fragment} (spec W-15, W-18). It keeps sizes only. One thread at a time.
  */
 final class RevisionFragmenter implements AutoCloseable {
-    private final RevisionReader reader;
+    private final HistoryReader reader;
     private final WatchSpec spec;
-    private final WatchResponse fragment;
+    private final WatchResponse head;
     private final WatchSettings settings;
-    private int nextSub;
+    /** The part of the revision that is not measured yet; null until it is located. */
+    private @Nullable Span rest;
     /** The events that were measured and are in no response yet. */
     private @Nullable Extent pending;
 
-    /** @param head the response without events */
-    RevisionFragmenter(RevisionReader reader, WatchSpec spec, WatchResponse head, WatchSettings settings) {
-        this.reader = reader;
+    /** Protects the revision from compaction until it is closed. Does no I/O. */
+    RevisionFragmenter(WatchSource source, WatchSpec spec, long revision, WatchSettings settings) {
+        this.reader = source.store().get().history(revision, spec.prevKv());
         this.spec = spec;
-        this.fragment = head.toBuilder().setFragment(true).build();
+        this.head = WatchResponses.events(source.headers().at(revision), spec.id(), List.of());
         this.settings = settings;
+        reader.pin();
     }
 
     /** Whether all responses were returned. */
     boolean isDone() {
-        return nextSub == RevisionReader.END;
+        return rest != null && rest.isEmpty();
     }
 
     /** Reads one page; blocking I/O. Returns the next response if the page completes one. */
     @Nullable
     DeferredWatchResponse measure() {
-        var page = reader.read(nextSub, settings.page().bytes());
+        long revision = head.getHeader().getRevision();
+        var fragment = head.toBuilder().setFragment(true).build();
+        var span = rest == null ? reader.locate(revision, spec.range()) : rest;
+        var page = reader.read(
+                span, event -> spec.fieldBytes(event, reader), settings.page().bytes());
         for (var change : page.changes()) {
-            if (!spec.wants(change.event())) continue;
-            long bytes =
-                    (long) CodedOutputStream.computeUInt32Size(WatchResponse.EVENTS_FIELD_NUMBER, change.sizeBytes())
-                            + change.sizeBytes();
+            long bytes = change.bytes();
             var before = pending;
             if (before == null) {
                 pending = new Extent(change.sub(), change.sub(), 1, bytes);
             } else if (spec.fragment()
                     && fragment.getSerializedSize() + before.fieldBytes() + bytes
                             >= settings.response().fragmentBytes()) {
-                nextSub = change.sub();
+                rest = new Span(new ReadRevision(revision, change.sub()), span.to());
                 pending = null;
                 return new DeferredWatchResponse(reader, spec, fragment, before);
             } else {
                 pending = new Extent(before.firstSub(), change.sub(), before.events() + 1, before.fieldBytes() + bytes);
             }
         }
-        nextSub = page.nextSub();
-        if (!isDone() || pending == null) return null;
-        return new DeferredWatchResponse(
-                reader, spec, fragment.toBuilder().clearFragment().build(), pending);
+        rest = page.rest();
+        return isDone() && pending != null ? new DeferredWatchResponse(reader, spec, head, pending) : null;
     }
 
     @Override

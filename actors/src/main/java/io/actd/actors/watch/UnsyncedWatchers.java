@@ -64,7 +64,7 @@ final class UnsyncedWatchers {
             if (together.size() == maxWatches) break;
         }
         reading = together;
-        pageBytes = settings.fairShare(settings.page().bytes());
+        pageBytes = settings.responseShare(settings.page().bytes(), true);
         settings.budget().acquire(pageBytes);
         return new HistoryScan(List.copyOf(cursors), settings.page().revisions(), pageBytes);
     }

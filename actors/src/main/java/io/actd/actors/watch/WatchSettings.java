@@ -68,6 +68,11 @@ public record WatchSettings(
         return Math.min(bytes, Math.max(share, MIN_BYTES));
     }
 
+    /** Like {@link #fairShare}, for the events of one response in memory. Only a {@link RevisionFragmenter} makes fragments. */
+    long responseShare(long bytes, boolean fragment) {
+        return fairShare(fragment ? Math.min(bytes, response.fragmentBytes()) : bytes);
+    }
+
     /** Returns the heap limit for the lists that carry live events from the hub to all streams, which share the events. */
     long routingBytes() {
         return Math.max(live.bytes(), budget.limitBytes() / 2);

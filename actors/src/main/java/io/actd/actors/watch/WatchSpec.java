@@ -1,15 +1,18 @@
 package io.actd.actors.watch;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import io.actd.persistence.mvcc.HistoryReader;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
+import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -82,43 +85,38 @@ record WatchSpec(
         return KeyRange.of(create.getKey().isEmpty() ? ZERO : create.getKey(), create.getRangeEnd());
     }
 
-    /**
-     * Applies the filters to events inside the range, and adds previous key-values if requested. May read the store.
-     */
-    List<Event> select(List<Event> events, MvccStore store) {
-        if (puts && deletes && !prevKv) return events;
-        var selected = new ArrayList<Event>(events.size());
-        for (var event : events) {
-            if (wants(event)) {
-                selected.add(prevKv ? withPrevious(event, store) : event);
-            }
+    /** Applies the filters to events of one revision inside the range, and adds previous key-values if requested. May read the store. */
+    List<Event> select(List<Event> events, long revision, MvccStore store) {
+        var selected =
+                puts && deletes ? events : events.stream().filter(this::wants).toList();
+        try {
+            return prevKv ? store.history(revision, true).withPrevious(selected) : selected;
+        } catch (ReadCompactedException e) {
+            return selected; // spec W-12
         }
-        return selected;
     }
 
     /** Spec W-13. */
-    boolean wants(Event event) {
+    private boolean wants(Event event) {
         return event.getType() == Event.EventType.PUT ? puts : deletes;
     }
 
     /** Returns the heap usage of the result of {@link #select}, without reading any value. */
-    long heapBytes(List<Event> events, MvccStore store) {
+    long heapBytes(List<Event> events, long revision, MvccStore store) {
+        var history = prevKv ? store.history(revision, true) : null;
         long bytes = 0;
         for (var event : events) {
             if (!wants(event)) continue;
-            bytes += event.getSerializedSize() + RevisionEvents.EVENT_OVERHEAD_BYTES;
-            if (prevKv)
-                bytes += store.sizeAt(event.getKv().getKey(), event.getKv().getModRevision() - 1);
+            bytes += RevisionEvents.EVENT_OVERHEAD_BYTES;
+            bytes += history == null ? event.getSerializedSize() : history.sizeWithPrevious(event);
         }
         return bytes;
     }
 
-    /** Spec W-12. */
-    private static Event withPrevious(Event event, MvccStore store) {
-        var kv = event.getKv();
-        boolean creation = event.getType() == Event.EventType.PUT && kv.getCreateRevision() == kv.getModRevision();
-        if (creation) return event;
-        var previous = store.getAt(kv.getKey(), kv.getModRevision() - 1);
-        return previous == null ? event : event.toBuilder().setPrevKv(previous).build();
+    /** Returns the bytes that an event adds to a response, which is 0 if this watch does not get it. */
+    long fieldBytes(Event event, HistoryReader history) {
+        if (!wants(event) || !range.contains(event.getKv().getKey())) return 0;
+        long bytes = history.sizeWithPrevious(event);
+        return CodedOutputStream.computeUInt64Size(WatchResponse.EVENTS_FIELD_NUMBER, bytes) + bytes;
     }
 }

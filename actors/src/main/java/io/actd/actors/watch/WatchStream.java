@@ -10,7 +10,6 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.mvcc.Event;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * later (spec W-32). The same happens if too many live events are buffered for watches that still read history. One
  * page of history is read at a time, for all watches that lag by about the same amount.
  *
- * <p>A revision that is too large to keep in memory is streamed from the store, for one watch at a time
- * ({@link RevisionFragmenter}). That watch is unsynced meanwhile, and all other responses wait.
+ * <p>A revision that is too large to keep in memory, or needs fragments, is streamed from the store, for one watch
+ * at a time ({@link RevisionFragmenter}). That watch is unsynced meanwhile, and all other responses wait.
  *
  * <p>Failures: the stream stops and the hub fails its RPC. If the store loses a partly sent revision, the stream fails
  * the RPC itself.
@@ -345,8 +344,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             fallBehind(watch, delivery.revision());
             return;
         }
-        long heapBytes = watch.spec.heapBytes(delivery.events(), source.store().get());
-        if (heapBytes > settings.fairShare(settings.response().inMemoryBytes())) {
+        long heapBytes = watch.spec.heapBytes(
+                delivery.events(), delivery.revision(), source.store().get());
+        if (heapBytes > settings.responseShare(settings.response().inMemoryBytes(), watch.spec.fragment())) {
             enqueueLargeRevision(watch, delivery.revision());
             return;
         }
@@ -356,7 +356,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
                 && watch.spec.deletes()
                 && heapBytes <= MAX_SHARED_GROWTH * delivery.bytes();
         var events = shareable ? delivery.withPrevKv().get() : null;
-        if (events == null) events = source.read(store -> watch.spec.select(delivery.events(), store));
+        if (events == null)
+            events = source.read(store -> watch.spec.select(delivery.events(), delivery.revision(), store));
         if (shareable) delivery.withPrevKv().set(events);
         send(watch, delivery.revision(), events);
     }
@@ -365,17 +366,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (events.isEmpty()) return; // spec W-13
         watch.idle = false;
         var header = source.headers().at(headerRevision);
-        outgoing.addEvents(WatchResponses.events(header, watch.spec.id(), events), watch.spec.fragment());
+        outgoing.add(WatchResponses.events(header, watch.spec.id(), events));
         metrics.watchEventsSent(events.size());
     }
 
     /** Makes a watch unsynced; it has been sent everything below {@code from}. */
     private void fallBehind(Watcher watch, long from) {
         leave(watch);
-        lag(watch, from);
-    }
-
-    private void lag(Watcher watch, long from) {
         liveBuffer.drain(watch);
         watch.state = Watcher.State.LAGGING;
         watch.next = Math.max(watch.next, from);
@@ -383,14 +380,11 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void onLagging(long from) {
-        // The hub sent this before it handled the request of a watch that is still JOINING.
-        var hit = new ArrayList<Watcher>();
-        for (var watch : joined.values()) {
-            if (watch.state != Watcher.State.JOINING) hit.add(watch);
-        }
-        for (var watch : hit) {
-            joined.remove(watch.registration);
-            lag(watch, watch.state == Watcher.State.LIVE ? from : watch.next);
+        for (var watch : List.copyOf(joined.values())) {
+            // The hub sent this before it handled the request of a watch that is still JOINING.
+            if (watch.state == Watcher.State.JOINING) continue;
+            joined.remove(watch.registration); // the hub has dropped it already
+            fallBehind(watch, watch.state == Watcher.State.LIVE ? from : watch.next);
         }
     }
 
@@ -407,12 +401,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         var readers = unsynced.endPage();
         var page = scanned.result();
         if (page == null) throw new IllegalStateException("history could not be read", scanned.failure());
+        long compacted = source.store().get().compactedRevision();
         for (int i = 0; i < readers.size(); i++) {
             var watch = readers.get(i);
             if (!unsynced.contains(watch)) continue; // canceled during the read
-            if (!page.compacted())
+            if (!page.selected().isEmpty())
                 onHistory(watch, page.storeRevision(), page.selected().get(i));
-            else if (watch.next < page.compactedRevision()) onCompacted(watch, page.compactedRevision());
+            else if (watch.next < compacted) onCompacted(watch, compacted);
         }
     }
 
@@ -476,23 +471,16 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             outgoing.flush();
         }
         // Earlier events of the watch may be in the queue.
-        if (transfer == null && outgoing.isFlushed()) transfer = beginTransfer();
+        var waiting = transfer == null && outgoing.isFlushed() ? unsynced.nextLarge() : null;
+        if (waiting != null) {
+            outgoing.setPaused(true);
+            transfer = new Transfer(waiting, new RevisionFragmenter(source, waiting.spec, waiting.next, settings));
+        }
         if (transfer == null || transfer.measuring || outgoing.isBusy()) return;
         transfer.measuring = true;
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(transfer.revision::measure, source.blocking()), Measured::new);
-    }
-
-    /** Null if no watch waits for a transfer. */
-    private @Nullable Transfer beginTransfer() {
-        var watch = unsynced.nextLarge();
-        if (watch == null) return null;
-        outgoing.setPaused(true);
-        var spec = watch.spec;
-        var reader = source.store().get().readRevision(watch.next, spec.range(), spec.prevKv());
-        var head = WatchResponses.events(source.headers().at(watch.next), spec.id(), List.of());
-        return new Transfer(watch, new RevisionFragmenter(reader, spec, head, settings));
     }
 
     private void endTransfer(Transfer ended) {

@@ -19,6 +19,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.snapshot.SnapshotEncoder;
 import io.actd.persistence.snapshot.StoreDirectories;
@@ -252,8 +253,8 @@ class SnapshotInstallTest {
         applier.tell(new Applier.Install(received()));
         awaitApplied(60);
         awaitDirectories(StoreDirectories.nameOf(60));
-        var thrown =
-                assertThrows(BackendClosedException.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
+        var thrown = assertThrows(BackendClosedException.class, () -> old.history(1, false)
+                .read(Span.of(1, old.revision()), event -> 1, 1000));
         assertTrue(String.valueOf(thrown.getMessage()).contains("closed"));
     }
 }

@@ -113,6 +113,32 @@ class RevisionFragmenterTest {
     }
 
     @Test
+    void revisionThatFitsIntoMemory_isFragmentedLiveAndFromHistory() {
+        fill(12, 10_000);
+        for (long start : new long[] {0, 3}) {
+            client.created(watch("k", "l").setPrevKv(true).setFragment(true).setStartRevision(start));
+            if (start == 0) fixture.write(txn -> txn.delete(ALL));
+            var first = client.next();
+            var last = client.next();
+            assertTrue(first.getFragment() && first.getSerializedSize() < FRAGMENT_BYTES);
+            assertFalse(last.getFragment());
+            assertDeletions(12, 10_000, first.toBuilder().mergeFrom(last).getEventsList());
+        }
+    }
+
+    @Test
+    void pageEndsInsideARevision_revisionArrivesInOneResponse() {
+        for (int i = 0; i < 3; i++) fill(6, 10_000);
+        client.created(watch("k", "l").setStartRevision(2));
+        for (int events = 0; events < 18; ) {
+            events += client.next().getEventsCount();
+            assertEquals(0, events % 6);
+        }
+        assertEquals(0, client.stored.get());
+        client.expectNothing();
+    }
+
+    @Test
     void watchFromTheCompactedRevision_getsItsDeletions() {
         fill(10_000, 1);
         long revision = deleteAll();

@@ -1,76 +1,156 @@
 package io.actd.persistence.mvcc;
 
-import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.mvcc.MvccStore.HistoryPage;
+import com.google.protobuf.CodedOutputStream;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
-/** Reads one page of past events (spec W-11, W-14, W-15). Single use. */
-final class HistoryReader {
-    // Keeps a selective filter from scanning the whole store for one page.
-    private static final int READ_PER_MATCHED_BYTE = 16;
+/**
+ * Reads past events in pages (spec W-11, W-14), and their previous key-values (spec W-12). A page may end inside a
+ * revision, so its memory does not depend on the size of any revision. It can be read again with the same result.
+ *
+ * <p>Thread-safe. Reads block, and throw {@link ReadCompactedException} as described in {@link ReadTxn}.
+ */
+public final class HistoryReader implements AutoCloseable {
+    // A page also ends after it has scanned this much, even if none of the events were wanted.
+    private static final int MAX_SCANNED_RECORDS = 4096;
+    private static final int MAX_SCANNED_BYTES = 4 << 20;
 
-    private final Predicate<ByteString> keys;
-    private final int maxRevisions;
-    private final long maxBytes;
-    private final long maxRevisionBytes;
-    private final List<RevisionEvents> revisions = new ArrayList<>();
-    private List<Event> events = new ArrayList<>();
-    private long current;
-    private long matchedBytes;
-    private long readBytes;
-    private long revisionBytes;
+    /** An event without {@code prev_kv}, with its sub revision and the size that the caller has assigned to it. */
+    public record Change(int sub, Event event, long bytes) {}
 
-    HistoryReader(Predicate<ByteString> keys, int maxRevisions, long maxBytes, long maxRevisionBytes) {
-        this.keys = keys;
-        this.maxRevisions = maxRevisions;
-        this.maxBytes = maxBytes;
-        this.maxRevisionBytes = maxRevisionBytes;
+    /** The changes between two points. */
+    public record Span(ReadRevision from, ReadRevision to) {
+        /** Returns the span of these revisions, both inclusive. */
+        public static Span of(long first, long last) {
+            return new Span(ReadRevision.before(first), ReadRevision.before(last + 1));
+        }
+
+        /** Returns the span of these sub revisions of one revision, both inclusive. */
+        public static Span within(long revision, int firstSub, int lastSub) {
+            return new Span(new ReadRevision(revision, firstSub), new ReadRevision(revision, lastSub + 1));
+        }
+
+        /** Returns true if no change can lie between the points. */
+        public boolean isEmpty() {
+            return !from.isBefore(to);
+        }
     }
 
-    HistoryPage read(BufferedBackend backend, long from, long to) {
-        try (var records = backend.scan(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(to + 1))) {
-            while (records.next()) {
-                long main = RevisionKeys.main(records.key());
-                if (main != current) {
-                    endRevision();
-                    if (isFull()) return new HistoryPage(null, revisions, main, false);
-                    current = main;
-                    revisionBytes = 0;
-                }
-                add(records.key(), records.value());
-                if (revisionBytes > maxRevisionBytes) return new HistoryPage(null, revisions, main, true);
+    /**
+     * The first changes of a span.
+     *
+     * @param changes oldest first; may be empty even if more follow
+     * @param rest the part of the span that is not read yet
+     */
+    public record Page(List<Change> changes, Span rest) {
+        /** Groups the events by revision, and leaves out a revision inside which the page ends. */
+        public List<RevisionEvents> revisions() {
+            var revisions = new ArrayList<RevisionEvents>();
+            for (var change : changes) {
+                long revision = change.event.getKv().getModRevision();
+                if (revision > rest.from.complete()) break;
+                if (revisions.isEmpty() || revisions.getLast().revision() != revision)
+                    revisions.add(new RevisionEvents(revision, new ArrayList<>()));
+                revisions.getLast().events().add(change.event);
+            }
+            return revisions;
+        }
+    }
+
+    private final ReadTxn txn;
+    private final boolean prevKv;
+
+    HistoryReader(MvccStore store, long from, boolean prevKv) {
+        this.txn = store.optimisticRead(prevKv && from > store.compactedRevision() ? from - 1 : from);
+        this.prevKv = prevKv;
+    }
+
+    /** Makes compactions wait for this reader as for {@link MvccStore#read}. Only then must it be closed. */
+    public void pin() {
+        txn.pin();
+    }
+
+    /**
+     * Reads the first changes of a span: as many as fit into {@code maxBytes}, or a single larger one.
+     *
+     * @param span between the revision for which this reader was opened and the store's revision
+     * @param size returns the bytes that an event counts, or 0 to leave it out
+     */
+    public Page read(Span span, ToLongFunction<Event> size, long maxBytes) {
+        var cursor = txn.validated(new HistoryCursor(span.from, span.to));
+        var changes = new ArrayList<Change>();
+        var leftBytes = new long[] {maxBytes};
+        cursor.step(txn.store.backend::scan, MAX_SCANNED_RECORDS, MAX_SCANNED_BYTES, (recordKey, record) -> {
+            var event = KeyValueDecoder.event(recordKey, KeyValueDecoder.parse(record));
+            // --bump-revision leaves a placeholder record without a key.
+            long bytes = event.getKv().getKey().isEmpty() ? 0 : size.applyAsLong(event);
+            if (bytes == 0) return true;
+            if (bytes > leftBytes[0] && !changes.isEmpty()) return false;
+            leftBytes[0] -= bytes;
+            changes.add(new Change(RevisionKeys.sub(recordKey), event, bytes));
+            return true;
+        });
+        return txn.validated(new Page(changes, new Span(cursor.position(), span.to)));
+    }
+
+    /**
+     * Returns a span that contains the changes of one revision to a key range. If the revision has many records, the
+     * index locates them. For most watches there are none.
+     */
+    public Span locate(long revision, KeyRange range) {
+        var whole = Span.of(revision, revision);
+        var tail = new HistoryCursor(new ReadRevision(revision, MAX_SCANNED_RECORDS), whole.to);
+        if (!range.isSingle()) tail.step(txn.store.backend::scan, 0, 0, (recordKey, record) -> false);
+        if (tail.isFinished()) return whole;
+        int first = Integer.MAX_VALUE;
+        int last = -1;
+        for (var keys = txn.store.index.slice(range).ascending(); keys.next(); ) {
+            var history = keys.history();
+            for (int at = history.find(revision); at >= 0 && history.main(at) == revision; at--) {
+                first = Math.min(first, history.sub(at));
+                last = Math.max(last, history.sub(at));
             }
         }
-        endRevision();
-        return new HistoryPage(null, revisions, to + 1, false);
+        // A compaction at exactly this revision keeps its tombstone records, but removes them from the index.
+        return txn.store.compactedRevision() >= revision ? whole : Span.within(revision, first, last);
     }
 
-    private void add(byte[] recordKey, byte[] record) {
-        readBytes += record.length;
-        // Records of other keys count too, so that a reader does not scan a million of them in one step.
-        revisionBytes += RevisionEvents.EVENT_OVERHEAD_BYTES;
-        if (record.length == 0) return;
-        var kv = KeyValueDecoder.parse(record);
-        if (!keys.test(kv.getKey())) return;
-        revisionBytes += record.length;
-        matchedBytes += record.length + RevisionEvents.EVENT_OVERHEAD_BYTES;
-        events.add(KeyValueDecoder.event(recordKey, kv));
+    /** Returns the encoded size of an event as {@link #withPrevious} returns it. Reads only the index, and is not validated. */
+    public int sizeWithPrevious(Event event) {
+        var previous = new RangeSelection();
+        if (!selectPrevious(event, previous)) return event.getSerializedSize();
+        int bytes = previous.recordBytes(0);
+        return event.getSerializedSize()
+                + CodedOutputStream.computeUInt32Size(Event.PREV_KV_FIELD_NUMBER, bytes)
+                + bytes;
     }
 
-    private void endRevision() {
-        if (events.isEmpty()) return;
-        revisions.add(new RevisionEvents(current, events));
-        events = new ArrayList<>();
+    /** Returns the events with their {@code prev_kv}, if the reader was opened for that. */
+    public List<Event> withPrevious(List<Event> events) {
+        var selection = new RangeSelection();
+        var found = new boolean[events.size()];
+        for (int i = 0; i < found.length; i++) found[i] = selectPrevious(events.get(i), selection);
+        var previous = txn.fetch(selection).iterator();
+        var complete = new ArrayList<>(events);
+        for (int i = 0; i < found.length; i++) {
+            if (found[i])
+                complete.set(
+                        i, events.get(i).toBuilder().setPrevKv(previous.next()).build());
+        }
+        return complete;
     }
 
-    private boolean isFull() {
-        return revisions.size() >= maxRevisions
-                || matchedBytes >= maxBytes
-                || readBytes / READ_PER_MATCHED_BYTE >= maxBytes;
+    private boolean selectPrevious(Event event, RangeSelection selection) {
+        var kv = event.getKv();
+        long revision = kv.getModRevision();
+        if (!prevKv || revision <= txn.oldestRevision || revision == kv.getCreateRevision()) return false;
+        return selection.addIfLive(txn.store.index.get(kv.getKey().toByteArray()), ReadRevision.of(revision - 1));
+    }
+
+    @Override
+    public void close() {
+        txn.close();
     }
 }

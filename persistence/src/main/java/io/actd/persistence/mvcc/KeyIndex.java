@@ -99,8 +99,4 @@ final class KeyIndex {
     private void setHistory(byte[] key, KeyHistory history) {
         if (root.setHistory(key, history) != 0) setRoot(root);
     }
-
-    boolean anyLiveAt(long revision) {
-        return all().count(revision) > 0;
-    }
 }

@@ -8,7 +8,6 @@ import io.actd.protocol.mvcc.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
@@ -45,7 +44,7 @@ final class KeyValueReader {
             if (copyIfCached(selection, i, record, 0, misses)) keyValues[i] = KeyValueDecoder.parse(record);
         }
         boolean complete = fetch(misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
-        return complete ? Collections.unmodifiableList(Arrays.asList(keyValues)) : null;
+        return complete ? List.of(keyValues) : null;
     }
 
     /** Like {@link #getAll}, but returns the key-values as the protobuf field with this number, without decoding them. */

@@ -11,13 +11,26 @@ import java.util.zip.CRC32C;
  */
 final class KvHash {
     private final CRC32C crc = new CRC32C();
+    private final KeyIndex index;
+    private final long revision;
     private final long compactRevision;
     private final boolean keepIsEmpty;
 
-    KvHash(long compactRevision, boolean keepIsEmpty) {
+    KvHash(KeyIndex index, long revision, long compactRevision) {
+        this.index = index;
+        this.revision = revision;
         this.compactRevision = compactRevision;
-        this.keepIsEmpty = keepIsEmpty;
+        this.keepIsEmpty = index.all().count(revision) == 0;
         crc.update(Bucket.KEY.bucketName());
+    }
+
+    /** Adds the next record, unless an unfinished compaction is going to delete it. */
+    void addIfRetained(byte[] key, byte[] value) {
+        long main = RevisionKeys.main(key);
+        int sub = RevisionKeys.sub(key);
+        var history = RevisionKeys.isTombstone(key) ? null : index.get(KeyValueDecoder.key(value));
+        if (main > compactRevision || (history != null && history.isNewestAt(compactRevision, main, sub)))
+            add(key, value, history != null && history.isNewestAt(revision, main, sub));
     }
 
     /** Adds the next record; {@code kept} is whether it is in the set <i>keep</i>. */

@@ -13,13 +13,11 @@ import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,20 +32,19 @@ import org.jspecify.annotations.Nullable;
  * <li>{@link #revision} and {@link #compactedRevision} never decrease.
  * <li>{@link #compactedRevision} advances before a compaction deletes anything. A read at revision R is therefore
  *     complete if {@code compactedRevision() <= R} still holds <i>after</i> it.
- * <li>A compaction postpones its deletions for an open {@link ReadTxn} or {@link RevisionReader} below it, for up to
- *     one minute and only while the reader is in use. It marks the reader as invalid before it proceeds.
+ * <li>A compaction postpones its deletions for an open {@link #read} below it, for up to one minute and only while
+ *     that is in use. It closes the transaction before it proceeds.
  * </ol>
  *
- * <p>Reads are thus optimistic, and each result must be validated by guarantee 3 or 4:
+ * <p>Reads are thus optimistic, and each result must be validated by guarantee 3 or 4, which {@link ReadTxn} does:
  *
  * <ul>
- * <li>{@link #get}, {@link #count}, {@link #getAt}, {@link #history}, {@link #boundedHistory} and {@link #hashKv} validate their
- *     results themselves. They retry or report the compaction; {@link #getAt} reports it as null.
- * <li>{@link PagedRange} and {@link RevisionReader} validate each page, and throw {@link ReadCompactedException}. The
- *     caller must abandon the read and close the reader. {@link IncrementalHash#value} is empty instead.
+ * <li>{@link #get}, {@link #count} and {@link #hashKv} retry. {@link #getAt} reports the compaction as null.
+ * <li>{@link PagedRange} and {@link HistoryReader} validate each page, and throw {@link ReadCompactedException}. The
+ *     caller must abandon the read. {@link IncrementalHash#value} is empty instead.
  * <li>A caller that combines several reads, or must distinguish an absent key from a compacted one, must check
  *     {@link #compactedRevision} after its last read.
- * <li>{@link #readCost} and {@link #sizeAt} are unvalidated estimates. {@link #firstCreatedKey} and
+ * <li>{@link #readCost} is an unvalidated estimate. {@link #firstCreatedKey} and
  *     {@link #lastCreatedKey} read the latest index, which may include a write in progress, so the caller must confirm
  *     the key with a validated read.
  * </ul>
@@ -80,10 +77,9 @@ public final class MvccStore {
     final KeyValueReader records;
     final CompactionQueue compactions;
     final OpenReads openReads;
-    private final PhysicalCompaction.Context compactionContext;
     private final OperationCounters operations = new OperationCounters();
     // Covers only bucket {@code key}, because the records of other buckets are few and small.
-    private final RecordStats recordStats;
+    final RecordStats recordStats;
     private final RecentWrites recentWrites;
     private final Object defragmentLock = new Object();
     private volatile long reclaimedBytes;
@@ -111,8 +107,6 @@ public final class MvccStore {
         this.openReads = new OpenReads(environment.clock());
         this.recentWrites = new RecentWrites(environment.clock());
         this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
-        this.compactionContext = new PhysicalCompaction.Context(
-                index, backend, compactions, openReads, recordStats, environment.failpoints());
         this.keyCount = index.liveKeys();
         loaded.drainLeases(leaseListener);
         long scheduled = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
@@ -120,7 +114,7 @@ public final class MvccStore {
         // FM-66; R-9: never below the last accepted compaction.
         this.revision = Math.max(Math.max(1, loaded.lastMain()), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
-        if (scheduled > finished) compactions.add(new PhysicalCompaction(compactionContext, scheduled, finished, true));
+        if (scheduled > finished) compactions.add(new PhysicalCompaction(this, scheduled, finished, true));
     }
 
     /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
@@ -355,7 +349,7 @@ public final class MvccStore {
 
     /** Returns a reader for the past changes of a range. Does no I/O. */
     public RangeHistory rangeHistory(KeyRange range) {
-        return new RangeHistory(index.slice(range), records);
+        return new RangeHistory(index.slice(range), this);
     }
 
     /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
@@ -383,71 +377,18 @@ public final class MvccStore {
         return checkRevision(atRevision, revision);
     }
 
-    @Nullable
-    EtcdError checkRevision(long atRevision, long current) {
+    private @Nullable EtcdError checkRevision(long atRevision, long current) {
         if (atRevision > current) return EtcdError.FUTURE_REVISION;
         return atRevision > 0 && atRevision < compactedRevision ? EtcdError.COMPACTED : null;
     }
 
     /**
-     * Returns the events of revisions {@code from..to} (inclusive) whose keys match the filter, oldest first. Blocking
-     * I/O. Stops after {@code maxRevisions} revisions, after about {@code maxBytes}, or after scanning a multiple of
-     * that without a match, but never inside a revision.
-     */
-    public HistoryPage history(long from, long to, Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
-        return history(from, to, new HistoryReader(keys, maxRevisions, maxBytes, Long.MAX_VALUE));
-    }
-
-    /**
-     * Like {@link #history(long, long, Predicate, int, long)}, but uses at most twice {@code maxBytes} of heap: the
-     * page ends before a revision that is larger than {@code maxBytes}. Use {@link #readRevision} for that revision.
-     */
-    public HistoryPage boundedHistory(long from, long to, Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
-        return history(from, to, new HistoryReader(keys, maxRevisions, maxBytes, maxBytes));
-    }
-
-    private HistoryPage history(long from, long to, HistoryReader pageReader) {
-        if (from < compactedRevision) return HistoryPage.compacted(from);
-        long last = Math.min(to, revision);
-        if (from > last) return new HistoryPage(null, List.of(), Math.max(from, last + 1), false);
-        var page = pageReader.read(backend, from, last);
-        return from < compactedRevision ? HistoryPage.compacted(from) : page;
-    }
-
-    /**
-     * One page of past events.
+     * Returns an optimistic reader for the events from a revision on. Does no I/O.
      *
-     * @param error {@link EtcdError#COMPACTED} if {@code from} is below the compacted revision, otherwise null
-     * @param revisions the revisions with at least one matching event
-     * @param nextRevision where to continue: {@code to + 1} if everything was read, but at most {@code revision() + 1}
-     * @param nextIsLarge whether the page ends because {@code nextRevision} is too large for any page
+     * @param prevKv whether the reader provides previous key-values, unless they are compacted already (spec W-12)
      */
-    public record HistoryPage(
-            @Nullable EtcdError error, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
-        static HistoryPage compacted(long from) {
-            return new HistoryPage(EtcdError.COMPACTED, List.of(), from, false);
-        }
-    }
-
-    /**
-     * Opens a reader for the events of one revision of any size. Does no I/O. The reader must be closed.
-     *
-     * @param atRevision not above {@link #revision}
-     * @param prevKv whether events get their {@code prev_kv}, unless that is compacted already (spec W-12)
-     */
-    public RevisionReader readRevision(long atRevision, KeyRange range, boolean prevKv) {
-        boolean withPrevious = prevKv && atRevision > compactedRevision;
-        return new RevisionReader(this, atRevision, range, withPrevious);
-    }
-
-    /**
-     * Returns the encoded size of the key-value that {@link #getAt} would return, or 0 if there is none. Reads only the
-     * index.
-     */
-    public int sizeAt(ByteString key, long atRevision) {
-        var history = index.get(key.toByteArray());
-        int at = history == null ? -1 : history.find(atRevision);
-        return history == null || at < 0 ? 0 : history.recordBytes(at);
+    public HistoryReader history(long fromRevision, boolean prevKv) {
+        return new HistoryReader(this, fromRevision, prevKv);
     }
 
     /**
@@ -462,7 +403,7 @@ public final class MvccStore {
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
-        compactions.add(new PhysicalCompaction(compactionContext, atRevision, previous, compactions.dropLastIfFull()));
+        compactions.add(new PhysicalCompaction(this, atRevision, previous, compactions.dropLastIfFull()));
         return null;
     }
 
@@ -470,28 +411,8 @@ public final class MvccStore {
      * Returns the physical part of the oldest pending compaction, or null if there is none or it is not flushed yet.
      * Call it again after each flush and each finished run. Steps block, and must run on one thread at a time.
      */
-    public @Nullable CompactionRun compactionRun() {
+    public @Nullable PhysicalCompaction compactionRun() {
         return compactions.nextRunnable();
-    }
-
-    /**
-     * Deletes compacted records in batches. Each step is durable, and the last one records that the compaction is
-     * finished (spec C-4, D11).
-     */
-    public interface CompactionRun {
-        long revision();
-
-        /**
-         * Scans up to {@code maxRecords} records and deletes the compacted ones. Returns false once the compaction is
-         * finished.
-         */
-        boolean step(int maxRecords);
-
-        /** Returns the number of records that the steps so far have deleted. */
-        long removedRecords();
-
-        /** Returns the time that the steps so far have spent removing revisions from the key index, in nanoseconds. */
-        long indexNanos();
     }
 
     /**
@@ -513,7 +434,7 @@ public final class MvccStore {
             if (error != null) return new HashResult(error, 0, compacted, atRevision, current);
             long at = atRevision == 0 ? current : atRevision;
             var run = incrementalHash(at, compacted);
-            run.step(Long.MAX_VALUE);
+            while (run.step(Long.MAX_VALUE)) {}
             var hash = run.value();
             if (hash.isPresent()) return new HashResult(null, hash.getAsInt(), compacted, at, current);
         }
@@ -526,7 +447,7 @@ public final class MvccStore {
      * @param atRevision not above {@link #revision}
      */
     public IncrementalHash incrementalHash(long atRevision, long compacted) {
-        return new IncrementalHash(backend, index, atRevision, compacted, this::compactedRevision);
+        return new IncrementalHash(this, atRevision, compacted);
     }
 
     /** Returns the hash computed by the compaction at this revision, if it is a recent one (spec FM-76). */

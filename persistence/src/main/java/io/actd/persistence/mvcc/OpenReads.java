@@ -47,8 +47,4 @@ final class OpenReads {
         below.keySet().forEach(ReadTxn::close);
         return true;
     }
-
-    long nanoTime() {
-        return clock.nanoTime();
-    }
 }

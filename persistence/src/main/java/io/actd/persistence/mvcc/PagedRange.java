@@ -99,27 +99,18 @@ public final class PagedRange {
         if (finished || returned >= limit) return page;
         finished = true;
         if (range.isSingle()) {
-            var history = txn.store.index.get(range.key().toByteArray());
-            if (history != null) addIfLive(history, page);
+            if (page.addIfLive(txn.store.index.get(range.key().toByteArray()), revision)) returned++;
             return page;
         }
         var keys = cursor(lastKey == null ? range : descending ? range.before(lastKey) : range.after(lastKey));
         while (keys.next()) {
-            if (addIfLive(keys.history(), page) && (returned == limit || page.bytes() >= maxBytes)) {
+            if (page.addIfLive(keys.history(), revision) && (++returned == limit || page.bytes() >= maxBytes)) {
                 lastKey = ByteString.copyFrom(keys.key());
                 finished = descending && lastKey.equals(range.key());
                 break;
             }
         }
         return page;
-    }
-
-    private boolean addIfLive(KeyHistory history, RangeSelection page) {
-        int at = revision.liveIn(history);
-        if (at < 0) return false;
-        page.add(history, at);
-        returned++;
-        return true;
     }
 
     private KeySlice.Cursor cursor(KeyRange keys) {

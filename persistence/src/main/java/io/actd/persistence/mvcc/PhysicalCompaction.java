@@ -1,11 +1,9 @@
 package io.actd.persistence.mvcc;
 
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.WriteBatch;
-import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.MvccStore.CompactionRun;
 import io.actd.persistence.mvcc.MvccStore.HashResult;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,26 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The index determines which records are retained, and deleting one does not affect the others. An interrupted
  * compaction can therefore simply restart from the beginning.
+ * Each step is durable, and the last one records that the compaction is finished (spec C-4, D11).
  */
-final class PhysicalCompaction implements CompactionRun {
-    /** Flushes wait while a step runs, so a step over large values ends early. */
-    private static final long MAX_STEP_BYTES = 16 << 20;
-
-    /** The parts of a store that its compactions work on. */
-    record Context(
-            KeyIndex index,
-            BufferedBackend backend,
-            CompactionQueue compactions,
-            OpenReads openReads,
-            RecordStats recordStats,
-            Failpoints failpoints) {}
-
-    private final Context context;
+public final class PhysicalCompaction {
+    private final MvccStore store;
     private final long revision;
     private final long previousCompact;
     private final boolean resumed;
     private final long acceptedNanos;
-    private byte[] position = RevisionKeys.start(0);
+    private final HistoryCursor cursor;
     private @Nullable KvHash hash;
     private boolean finished;
     private long removedRecords;
@@ -44,86 +31,78 @@ final class PhysicalCompaction implements CompactionRun {
      *
      * @param resumed true if records may already be missing, in which case the hash would be wrong and is discarded
      */
-    PhysicalCompaction(Context context, long revision, long previousCompact, boolean resumed) {
-        this.context = context;
+    PhysicalCompaction(MvccStore store, long revision, long previousCompact, boolean resumed) {
+        this.store = store;
         this.revision = revision;
         this.previousCompact = previousCompact;
         this.resumed = resumed;
-        this.acceptedNanos = context.openReads.nanoTime();
+        this.cursor = HistoryCursor.upTo(revision);
+        this.acceptedNanos = store.environment.clock().nanoTime();
     }
 
-    @Override
+    /** Returns the compacted revision. */
     public long revision() {
         return revision;
     }
 
-    @Override
+    /** Returns the number of records that the steps so far have deleted. */
     public long removedRecords() {
         return removedRecords;
     }
 
-    @Override
+    /** Returns the time that the steps so far have spent removing revisions from the key index, in nanoseconds. */
     public long indexNanos() {
         return indexNanos;
     }
 
-    @Override
+    /** Scans up to {@code maxRecords} records and deletes the compacted ones. Returns false once the compaction is finished. */
     public boolean step(int maxRecords) {
         if (finished) return false;
         // Reads that start from now on cannot be below this revision.
-        if (hash == null && !context.openReads.tryStartCompaction(revision, acceptedNanos)) return true;
-        if (hash == null) hash = new KvHash(previousCompact, !context.index.anyLiveAt(revision));
+        if (hash == null && !store.openReads.tryStartCompaction(revision, acceptedNanos)) return true;
+        if (hash == null) hash = new KvHash(store.index, revision, previousCompact);
         var removed = new WriteBatch();
-        long removedBytes = 0;
-        long readBytes = 0;
-        boolean atEnd = true;
-        try (var view = context.backend.flushedView();
-                var records = view.scan(Bucket.KEY, position, RevisionKeys.start(revision + 1))) {
-            for (int seen = 0; records.next(); seen++) {
-                if (seen == maxRecords || readBytes >= MAX_STEP_BYTES) {
-                    position = records.key();
-                    atEnd = false;
-                    break;
-                }
-                var record = records.value();
-                readBytes += record.length;
-                if (isRetained(records.key(), record, hash)) continue;
-                removed.delete(Bucket.KEY, records.key());
-                removedBytes += records.key().length + record.length;
-            }
+        var removedBytes = new long[1];
+        try (var view = store.backend.flushedView()) {
+            cursor.step(view::scan, maxRecords, Long.MAX_VALUE, (recordKey, record) -> {
+                if (isRetained(recordKey, record, Objects.requireNonNull(hash))) return true;
+                removed.delete(Bucket.KEY, recordKey);
+                removedBytes[0] += (long) recordKey.length + record.length;
+                return true;
+            });
         }
         if (!removed.isEmpty()) {
-            context.backend.writeThrough(removed);
-            context.recordStats.remove(removed.mutations().size(), removedBytes);
+            store.backend.writeThrough(removed);
+            store.recordStats.remove(removed.mutations().size(), removedBytes[0]);
             removedRecords += removed.mutations().size();
-            context.failpoints.hit("compaction-after-batch");
+            store.environment.failpoints().hit("compaction-after-batch");
         }
-        if (atEnd) finish(hash.value());
-        return !atEnd;
+        if (cursor.isFinished()) finish(hash.value());
+        return !finished;
     }
 
     private boolean isRetained(byte[] recordKey, byte[] record, KvHash hash) {
         long main = RevisionKeys.main(recordKey);
         var key = KeyValueDecoder.key(record);
-        var history = context.index.get(key);
+        var history = store.index.get(key);
         boolean newest = history != null && history.isNewestAt(revision, main, RevisionKeys.sub(recordKey));
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
         hash.add(recordKey, record, newest && !tombstone);
         if (newest && !tombstone) return true;
-        long startNanos = context.openReads.nanoTime();
-        context.index.compact(key, revision);
-        indexNanos += context.openReads.nanoTime() - startNanos;
+        long startNanos = store.environment.clock().nanoTime();
+        store.index.compact(key, revision);
+        indexNanos += store.environment.clock().nanoTime() - startNanos;
         // A watch that starts at the compacted revision must see its deletions.
         return tombstone && main == revision && (history == null || !history.isLiveAt(revision));
     }
 
     private void finish(int hashValue) {
-        context.failpoints.hit("compaction-before-finish");
+        store.environment.failpoints().hit("compaction-before-finish");
         var marker = new WriteBatch();
         marker.put(Bucket.META, CompactionQueue.FINISHED, RevisionKeys.start(revision));
-        context.backend.writeThrough(marker);
+        store.backend.writeThrough(marker);
         finished = true;
-        context.compactions.onFinished(
+        store.compactions.onFinished(
                 this, resumed ? null : new HashResult(null, hashValue, previousCompact, revision, revision));
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads how a key range has changed. Each method visits the keys of the range once in the index, and reads only the
- * records that it returns.
+ * records that it returns. Unlike that of a {@link HistoryReader}, its cost does not depend on the writes to other keys.
  *
  * <p>Results do not depend on the progress of a compaction at or below the oldest revision that they are asked for. A
  * caller other than the writer must check {@link MvccStore#compactedRevision} afterwards, and expect a
@@ -73,11 +73,11 @@ public final class RangeHistory {
     private record Change(Position position, KeyHistory history, int at) {}
 
     private final KeySlice slice;
-    private final KeyValueReader records;
+    private final MvccStore store;
 
-    RangeHistory(KeySlice slice, KeyValueReader records) {
+    RangeHistory(KeySlice slice, MvccStore store) {
         this.slice = slice;
-        this.records = records;
+        this.store = store;
     }
 
     /** Returns the first changes between two positions, both exclusive: at most {@code limit}, and about {@link #PAGE_BYTES}. */
@@ -191,9 +191,7 @@ public final class RangeHistory {
             if (pair.earlier >= 0) selection.add(pair.history, pair.earlier);
             if (pair.later >= 0) selection.add(pair.history, pair.later);
         }
-        var keyValues = records.getAll(selection);
-        if (keyValues == null) throw new ReadCompactedException(oldestRevision);
-        var next = keyValues.iterator();
+        var next = store.optimisticRead(oldestRevision).fetch(selection).iterator();
         var differences = new ArrayList<Difference>(pairs.size());
         for (var pair : pairs)
             differences.add(new Difference(pair.earlier < 0 ? null : next.next(), pair.later < 0 ? null : next.next()));

@@ -1,31 +1,31 @@
 package io.actd.persistence.mvcc;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** The revisions and lengths of the records that a read needs, in the order of its result. */
 final class RangeSelection {
-    private long[] mains = new long[1];
-    private int[] subs = new int[1];
-    private int[] lengths = new int[1];
+    // Element 2i is the main revision. Element 2i + 1 has the length in its upper half, and the sub revision below.
+    private long[] words = new long[2];
     private int size;
     private long bytes;
 
-    /** Adds the change at this position of a key's history. */
-    void add(KeyHistory history, int at) {
-        add(history.main(at), history.sub(at), history.recordBytes(at));
+    /** Adds the key-value that a read at this point sees. Returns false if there is none. */
+    boolean addIfLive(@Nullable KeyHistory history, ReadRevision revision) {
+        if (history == null) return false;
+        int at = revision.liveIn(history);
+        if (at >= 0) add(history, at);
+        return at >= 0;
     }
 
-    void add(long main, int sub, int recordBytes) {
-        if (size == mains.length) {
-            mains = Arrays.copyOf(mains, 2 * size);
-            subs = Arrays.copyOf(subs, 2 * size);
-            lengths = Arrays.copyOf(lengths, 2 * size);
-        }
-        mains[size] = main;
-        subs[size] = sub;
-        lengths[size] = recordBytes;
-        size++;
+    /** Adds the change at this position of a key's history. */
+    void add(KeyHistory history, int at) {
+        if (2 * size == words.length) words = Arrays.copyOf(words, Math.max(32, 4 * size));
+        long recordBytes = history.recordBytes(at);
+        words[2 * size] = history.main(at);
+        words[2 * size + 1] = recordBytes << 32 | history.sub(at);
         bytes += recordBytes;
+        size++;
     }
 
     /** Returns the length of all records. */
@@ -34,7 +34,7 @@ final class RangeSelection {
     }
 
     int recordBytes(int at) {
-        return lengths[at];
+        return (int) (words[2 * at + 1] >>> 32);
     }
 
     int size() {
@@ -42,10 +42,10 @@ final class RangeSelection {
     }
 
     long main(int at) {
-        return mains[at];
+        return words[2 * at];
     }
 
     int sub(int at) {
-        return subs[at];
+        return (int) words[2 * at + 1];
     }
 }

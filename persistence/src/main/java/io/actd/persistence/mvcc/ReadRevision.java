@@ -12,6 +12,21 @@ public record ReadRevision(long main, int subLimit) {
         return new ReadRevision(main, Integer.MAX_VALUE);
     }
 
+    /** Returns the point before all changes of a revision. */
+    public static ReadRevision before(long main) {
+        return new ReadRevision(main, 0);
+    }
+
+    /** Orders points by main revision, then by sub revision. */
+    public boolean isBefore(ReadRevision other) {
+        return main == other.main ? subLimit < other.subLimit : main < other.main;
+    }
+
+    /** The smallest key of a record that follows this point. */
+    byte[] recordKey() {
+        return RevisionKeys.put(main, subLimit);
+    }
+
     /** Returns the newest revision whose changes the read sees completely. */
     public long complete() {
         return subLimit == Integer.MAX_VALUE ? main : main - 1;

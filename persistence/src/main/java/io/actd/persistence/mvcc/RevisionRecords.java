@@ -87,9 +87,9 @@ public final class RevisionRecords {
         if (at > current) return new MvccStore.HashResult(EtcdError.FUTURE_REVISION, 0, compactedRevision, at, current);
         if (at < compactedRevision)
             return new MvccStore.HashResult(EtcdError.COMPACTED, 0, compactedRevision, at, current);
-        var hash = new HistoryHash(loader.index(), at, compactedRevision);
+        var hash = new KvHash(loader.index(), at, compactedRevision);
         records.forEach((key, value) -> {
-            if (RevisionKeys.main(key) <= at) hash.add(key, value);
+            if (RevisionKeys.main(key) <= at) hash.addIfRetained(key, value);
         });
         return new MvccStore.HashResult(null, hash.value(), compactedRevision, at, current);
     }

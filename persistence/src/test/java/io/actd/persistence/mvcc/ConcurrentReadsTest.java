@@ -110,7 +110,7 @@ final class ConcurrentReadsTest {
                 assertEquals(EtcdError.COMPACTED, older.error());
                 assertTrue(store.compactedRevision() > at);
             }
-            var page = store.history(at, lastSeen, key -> true, 10, 100_000);
+            var page = HistoryResult.read(store, at, lastSeen, key -> true, 10, 100_000);
             if (page.error() == null) assertWhole(page, at);
             var hash = store.hashKv(at);
             if (hash.error() == null && hash.compactRevision() < at) assertEquals(at, hash.hashRevision());
@@ -124,7 +124,7 @@ final class ConcurrentReadsTest {
         for (var kv : result.kvs()) assertEquals(at, kv.getModRevision());
     }
 
-    private static void assertWhole(MvccStore.HistoryPage page, long from) {
+    private static void assertWhole(HistoryResult page, long from) {
         long expected = Math.max(2, from);
         for (var revision : page.revisions()) {
             assertEquals(expected++, revision.revision());

@@ -86,7 +86,7 @@ final class InterruptedCompactionTest {
             assertEquals(RangeResult.read(expected.store, all, at, 0), RangeResult.read(member.store, all, at, 0));
         }
         assertEquals(
-                expected.store.history(COMPACT_AT, WRITES + 1, key -> true, 1000, 100_000),
-                member.store.history(COMPACT_AT, WRITES + 1, key -> true, 1000, 100_000));
+                HistoryResult.read(expected.store, COMPACT_AT, WRITES + 1, key -> true, 1000, 100_000),
+                HistoryResult.read(member.store, COMPACT_AT, WRITES + 1, key -> true, 1000, 100_000));
     }
 }

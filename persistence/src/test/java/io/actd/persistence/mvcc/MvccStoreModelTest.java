@@ -174,8 +174,7 @@ final class MvccStoreModelTest {
             if (from < model.compacted) {
                 assertEquals(
                         EtcdError.COMPACTED,
-                        member.store
-                                .history(from, model.revision, range::contains, 10, 1000)
+                        HistoryResult.read(member.store, from, model.revision, range::contains, 10, 1000)
                                 .error());
                 return;
             }
@@ -189,10 +188,16 @@ final class MvccStoreModelTest {
             }
             var seen = new ArrayList<String>();
             for (long next = from; next <= model.revision; ) {
-                var page = member.store.history(
-                        next, model.revision, range::contains, 1 + random.nextInt(5), 1 + random.nextInt(500));
+                var page = HistoryResult.read(
+                        member.store,
+                        next,
+                        model.revision,
+                        range::contains,
+                        1 + random.nextInt(5),
+                        1 + random.nextInt(500));
                 assertNull(page.error());
                 for (var revision : page.revisions()) {
+                    checkPrevious(revision);
                     for (Event event : revision.events()) {
                         var text = revision.revision() + " " + event.getType() + " " + event.getKv();
                         // A change overwritten in its own write, at the compacted revision: shown until removed.
@@ -203,6 +208,19 @@ final class MvccStoreModelTest {
                 next = page.nextRevision();
             }
             assertEquals(expected, seen);
+        }
+
+        private void checkPrevious(RevisionEvents revision) {
+            long at = revision.revision();
+            var reader = member.store.history(at, true);
+            for (var event : reader.withPrevious(revision.events())) {
+                boolean available = at > model.compacted && event.getKv().getCreateRevision() != at;
+                var expected = available ? model.at(at - 1).get(event.getKv().getKey()) : null;
+                assertEquals(expected, event.hasPrevKv() ? event.getPrevKv() : null);
+                assertEquals(
+                        event.getSerializedSize(),
+                        reader.sizeWithPrevious(event.toBuilder().clearPrevKv().build()));
+            }
         }
 
         private void hash() {

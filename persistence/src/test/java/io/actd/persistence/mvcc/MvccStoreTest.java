@@ -153,7 +153,7 @@ final class MvccStoreTest {
         compact(3);
         member.compactAll();
         member.crash();
-        var page = member.store.history(3, 4, key -> true, 100, 1000);
+        var page = HistoryResult.read(member.store, 3, 4, key -> true, 100, 1000);
         assertNull(page.error());
         assertEquals(5, page.nextRevision());
         assertEquals(2, page.revisions().size());
@@ -162,7 +162,7 @@ final class MvccStoreTest {
         assertEquals(KeyValueDecoder.deleted(key("a"), 3), deleted.getKv());
         assertEquals(
                 EtcdError.COMPACTED,
-                member.store.history(2, 4, key -> true, 100, 1000).error());
+                HistoryResult.read(member.store, 2, 4, key -> true, 100, 1000).error());
     }
 
     @Test
@@ -237,10 +237,9 @@ final class MvccStoreTest {
         member.crash();
         assertEquals(1_000_000, member.store.revision());
         assertEquals(0, RangeResult.read(member.store, all(), 0, 0).count());
-        assertTrue(member.store
-                .history(1, 1_000_000, key -> true, 10, 10)
-                .revisions()
-                .isEmpty());
+        assertEquals(
+                new HistoryResult(null, List.of(), 1_000_001),
+                HistoryResult.read(member.store, 1_000_000, 1_000_000, key -> true, 10, 10));
         put("a", "1");
         compact(1_000_001);
         member.compactAll();
@@ -298,7 +297,7 @@ final class MvccStoreTest {
         assertEquals(result.kvs(), RangeResult.read(member.store, all(), 0, 0).kvs());
     }
 
-    private MvccStore.CompactionRun dueRun() {
+    private PhysicalCompaction dueRun() {
         return Objects.requireNonNull(member.store.compactionRun());
     }
 

@@ -50,7 +50,7 @@ final class PagedRangeTest {
         }
     }
 
-    private MvccStore.CompactionRun compactNow() {
+    private PhysicalCompaction compactNow() {
         assertNull(store.compact(store.revision()));
         Objects.requireNonNull(backend.beginFlush()).run();
         return Objects.requireNonNull(store.compactionRun());

@@ -7,7 +7,6 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.mvcc.MvccStore.CompactionRun;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -88,7 +87,7 @@ final class RecoverableStore {
 
     /** Runs one step of a pending compaction, and returns the run if this step finished it. */
     @Nullable
-    CompactionRun compactSome(int records) {
+    PhysicalCompaction compactSome(int records) {
         var run = store.compactionRun();
         return run == null || run.step(records) ? null : run;
     }

@@ -10,6 +10,7 @@ import static io.actd.persistence.state.TestRequests.put;
 import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.persistence.mvcc.HistoryResult;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.extension.ChangesRequest;
@@ -60,7 +61,8 @@ class ChangesTest {
         machine.removeCompacted();
         var store = machine.state().store();
         var expected = new ArrayList<Event>();
-        for (var revision : store.history(101, 300, key -> key.byteAt(0) >= 'c' && key.byteAt(0) < 'h', 999, 1 << 30)
+        for (var revision : HistoryResult.read(
+                        store, 101, 300, key -> key.byteAt(0) >= 'c' && key.byteAt(0) < 'h', 999, 1 << 30)
                 .revisions()) {
             for (var event : revision.events()) {
                 var previous = store.getAt(event.getKv().getKey(), revision.revision() - 1);

@@ -8,6 +8,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.mvcc.HistoryResult;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RangeResult;
 import io.actd.persistence.snapshot.MemoryBackendFactory;
@@ -179,7 +180,8 @@ class InstalledStoreTest {
             behind.install(received(behind, snapshot)).close();
         }
         // A reader that holds the old store gets an exception; one that uses the state machine is unaffected.
-        assertThrows(BackendClosedException.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
+        assertThrows(
+                BackendClosedException.class, () -> HistoryResult.read(old, 1, old.revision(), key -> true, 10, 1000));
         assertEqualStates(leader.machine.state(), behind);
     }
 

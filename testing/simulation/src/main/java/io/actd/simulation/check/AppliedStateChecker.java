@@ -1,6 +1,7 @@
 package io.actd.simulation.check;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.state.StateMachine;
 import io.actd.simulation.cluster.Host;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,10 +73,15 @@ public final class AppliedStateChecker {
     }
 
     private void checkChanges(String name, MvccStore store, long from) {
-        if (from > store.revision()) return;
-        var page = store.history(from, store.revision(), key -> true, Integer.MAX_VALUE, Long.MAX_VALUE);
-        for (var revision : page.revisions())
-            checkRevision(name, revision.revision(), revision.events().hashCode());
+        var hashes = new TreeMap<Long, Integer>();
+        for (var span = Span.of(from, store.revision()); !span.isEmpty(); ) {
+            var page = store.history(from, false).read(span, event -> 1, Long.MAX_VALUE);
+            for (var change : page.changes())
+                hashes.merge(
+                        change.event().getKv().getModRevision(), change.event().hashCode(), (a, b) -> 31 * a + b);
+            span = page.rest();
+        }
+        hashes.forEach((revision, hash) -> checkRevision(name, revision, hash));
     }
 
     void checkState(String name, long index, State state) {

@@ -1,0 +1,63 @@
+package io.actd.persistence.mvcc;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+
+/**
+ * Scans the records between two points of the history, oldest first, in bounded steps. Watches, hashes and compactions
+ * read the history this way. It holds no resources between steps. Not thread-safe.
+ */
+final class HistoryCursor {
+    /** Other reads, or flushes, may wait for the thread of a step, so one over large values ends early. */
+    private static final long MAX_STEP_BYTES = 16 << 20;
+
+    /** A backend, or a view of it. */
+    interface Source {
+        Backend.Cursor scan(Bucket bucket, byte[] from, byte[] to);
+    }
+
+    interface Visitor {
+        /** Returns false to end the step, and leave this record to the next one. */
+        boolean visit(byte[] recordKey, byte[] record);
+    }
+
+    private final ReadRevision end;
+    private ReadRevision position;
+
+    HistoryCursor(ReadRevision from, ReadRevision to) {
+        this.position = from;
+        this.end = to;
+    }
+
+    /** Returns a cursor over all revisions up to and including this one. */
+    static HistoryCursor upTo(long revision) {
+        return new HistoryCursor(ReadRevision.before(0), ReadRevision.before(revision + 1));
+    }
+
+    /** Returns the point up to which all records are visited. */
+    ReadRevision position() {
+        return position;
+    }
+
+    boolean isFinished() {
+        return !position.isBefore(end);
+    }
+
+    /** Visits at most {@code maxRecords} records, up to the one that reaches {@code maxBytes}. Blocking I/O. */
+    void step(Source source, int maxRecords, long maxBytes, Visitor visitor) {
+        if (isFinished()) return;
+        long leftBytes = Math.min(maxBytes, MAX_STEP_BYTES);
+        try (var records = source.scan(Bucket.KEY, position.recordKey(), end.recordKey())) {
+            for (int seen = 0; records.next(); seen++) {
+                var key = records.key();
+                var record = seen < maxRecords && leftBytes > 0 ? records.value() : null;
+                if (record == null || !visitor.visit(key, record)) {
+                    position = new ReadRevision(RevisionKeys.main(key), RevisionKeys.sub(key));
+                    return;
+                }
+                leftBytes -= (long) key.length + record.length;
+            }
+        }
+        position = end;
+    }
+}
