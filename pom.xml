@@ -322,10 +322,11 @@
                 <id>test-settings</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
                 <configuration>
                   <executable>sh</executable>
+                  <workingDirectory>${project.build.directory}</workingDirectory>
                   <classpathScope>test</classpathScope>
                   <arguments>
                     <argument>-ec</argument>
-                    <argument>mkdir -p target; cd target; printf '%s\n' "$@" &gt;test-settings.new; mv test-settings.new test-settings</argument>
+                    <argument>printf '%s\n' "$@" &gt;test-settings.new; mv test-settings.new test-settings</argument>
                     <argument>sh</argument>
                     <argument>${test.jvms}</argument>
                     <argument>${test.reuse.jvms}</argument>
