@@ -3,9 +3,12 @@ package io.actd.grpc;
 import static io.actd.grpc.TestServer.bytes;
 import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.state.Command;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AuthEnableRequest;
@@ -14,6 +17,7 @@ import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -24,8 +28,10 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
+import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.raft.Payload;
 import io.grpc.Channel;
 import java.nio.file.Path;
 import java.util.List;
@@ -166,5 +172,17 @@ class ExtensionAccessTest {
         assertEquals(revision, get("ann/job-%019d".formatted(revision)).getCreateRevision());
         put(ann, "exact", "actd-sequential", "false");
         assertEquals(DENIED, errorOf(() -> put(ann, "exact", "actd-sequential", "true")));
+    }
+
+    @Test
+    void readLog_needsRootAndRevealsNoToken() {
+        var request = ReadLogRequest.newBuilder().setAfterIndex(1).build();
+        assertEquals(DENIED, errorOf(() -> ExtensionGrpc.newBlockingStub(ann).readLog(request)));
+        var commands = ExtensionGrpc.newBlockingStub(root).readLog(request).getEntriesList().stream()
+                .filter(entry -> !entry.getConfChange())
+                .map(entry -> Command.decode(Payload.of(entry.getPayload().toByteArray())))
+                .toList();
+        assertTrue(commands.stream().anyMatch(InternalRaftRequest::hasAuthEnable));
+        assertFalse(commands.stream().anyMatch(InternalRaftRequest::hasAuthenticate));
     }
 }

@@ -10,6 +10,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.persistence.state.Command;
 import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.EtcdError;
@@ -200,6 +201,11 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public Executor blockingExecutor() {
         return member.blockingExecutor();
+    }
+
+    @Override
+    public AppliedLog log() {
+        return member.log();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.persistence.state.StateMachine;
 import java.util.concurrent.Executor;
 
@@ -8,6 +9,9 @@ import java.util.concurrent.Executor;
 public interface ReadApi extends StatusApi {
     /** The applied state: serializable reads may use it at any time. */
     StateMachine state();
+
+    /** The entries that have led to the applied state, as far as the WAL still has them. */
+    AppliedLog log();
 
     /** Runs the task once everything committed before this call is applied locally (spec RG-1, RG-3). */
     void linearizableRead(ReadTask task);

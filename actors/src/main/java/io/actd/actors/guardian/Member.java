@@ -173,7 +173,7 @@ public final class Member {
 
     private Behavior<Command> start(MemberFiles files) {
         WalExtension.get(context.getSystem()).register(files.wal());
-        facade.open(files.state(), files.disk());
+        facade.open(files.state(), files.wal(), files.disk());
         var self = context.getSelf();
         var actors = new MemberActors(context, config, dependencies, files, facade, pending, listener(facade, self));
         onOpened.accept(facade);

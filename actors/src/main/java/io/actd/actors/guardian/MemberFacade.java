@@ -22,8 +22,10 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.persistence.state.Command;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.wal.Wal;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -86,6 +88,7 @@ final class MemberFacade implements MemberApi {
     private volatile RaftStatus status = RaftStatus.STARTING;
     private volatile @Nullable DiskIdentity disk;
     private volatile @Nullable StateMachine state;
+    private volatile @Nullable AppliedLog log;
     private volatile @Nullable ActorRefs actors;
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
@@ -112,7 +115,8 @@ final class MemberFacade implements MemberApi {
     }
 
     /** Publishes the applied state; the actors that read it may start afterwards. */
-    void open(StateMachine applied, DiskIdentity on) {
+    void open(StateMachine applied, Wal wal, DiskIdentity on) {
+        log = new AppliedLog(applied, wal, on.incarnation().id());
         disk = on;
         state = applied;
     }
@@ -307,6 +311,11 @@ final class MemberFacade implements MemberApi {
     @Override
     public StateMachine state() {
         return Objects.requireNonNull(state, "the member is not open yet");
+    }
+
+    @Override
+    public AppliedLog log() {
+        return Objects.requireNonNull(log, "the member is not open yet");
     }
 
     @Override

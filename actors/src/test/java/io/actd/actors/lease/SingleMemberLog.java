@@ -16,6 +16,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.persistence.state.Command;
 import io.actd.persistence.state.ConfChanges;
 import io.actd.persistence.state.LeaseChange;
@@ -345,6 +346,11 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     @Override
     public Executor blockingExecutor() {
         return executor;
+    }
+
+    @Override
+    public AppliedLog log() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -145,6 +145,7 @@ final class BackupJobs {
     private Completion snapshot(BackupSeries to, Instant time) throws IOException {
         var part = backup.tempSnapshot();
         try (var client = new RpcClient(settings)) {
+            BackupRecorder.currentHeader(client); // so that the snapshot includes all files that ended before its time
             SnapshotCommands.Save.save(client, part, CHUNK_TIMEOUT.toNanos());
             long revision = SnapshotVerifier.revision(part);
             var hash = hash(client, revision);

@@ -16,6 +16,7 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
@@ -23,7 +24,6 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.io.IOException;
-import java.io.Serial;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Records every change from a watch, and takes periodic snapshots. Changes are synced to disk as soon as no more are
  * pending, and after {@link #FORCE_NANOS} at the latest. Runs on one thread; {@link BackupJobs} does the slow work on
  * another.
+ *
+ * <p>Of actd it also records the log, which a restore applies. The events then serve to read and to verify the backup.
  *
  * <p>Each watch starts at the last saved revision. If the server now has a different change at that revision, the
  * cluster was restored; if it no longer has the revision, the changes since then were compacted. In both cases a new
@@ -60,15 +62,6 @@ final class BackupRecorder {
     private static final int MAX_KNOWN_LEASES = 100_000;
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
-    private static final class HistoryGapException extends Exception {
-        @Serial
-        private static final long serialVersionUID = 1L;
-
-        HistoryGapException(String text) {
-            super(text, null, false, false);
-        }
-    }
-
     private final BackupDirectory backup;
     private final Consumer<String> log;
     private final BackupMetrics metrics = new BackupMetrics();
@@ -78,6 +71,9 @@ final class BackupRecorder {
 
     private @Nullable BackupSeries series;
     private RevisionTracker revisions = new RevisionTracker(0);
+    /** Null if the series has no log. */
+    private @Nullable LogFetcher entries;
+
     private long clusterId;
     private @Nullable ChangeWriter file;
     private long fileMillis;
@@ -156,6 +152,8 @@ final class BackupRecorder {
         try (var reader = last.readLast()) {
             if (reader == null) return;
             revisions = reader.revisions();
+            var page = reader.lastLogPage();
+            entries = page == null ? null : new LogFetcher(page);
             clusterId = reader.clusterId();
             lastMillis = reader.millis();
         }
@@ -176,16 +174,29 @@ final class BackupRecorder {
         return lastMillis;
     }
 
+    /** Returns the header of a linearizable read, after which the server has everything that was saved so far. */
+    static ResponseHeader currentHeader(RpcClient client) {
+        return client.call(
+                        KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setKey(ALL).setCountOnly(true).build())
+                .getHeader();
+    }
+
     private void follow(RpcClient client) throws IOException, HistoryGapException {
-        var head = RangeRequest.newBuilder().setKey(ALL).setCountOnly(true).build();
-        long revision = client.call(KVGrpc.getRangeMethod(), head).getHeader().getRevision();
+        var header = currentHeader(client);
+        requireCluster(header.getClusterId());
+        long revision = header.getRevision();
+        var logEnd = LogFetcher.atEnd(client);
         if (series == null) {
             series = backup.createSeries(Instant.ofEpochMilli(now()));
             revisions = new RevisionTracker(revision);
+            entries = logEnd;
             jobs.begin(series, revision);
         } else if (revision < revisions.lastComplete()) {
             throw new HistoryGapException("the store is at revision " + revision + " and was at "
                     + revisions.lastComplete() + " before: it was restored from a backup");
+        } else if ((entries == null) != (logEnd == null)) {
+            throw new HistoryGapException("the server " + (logEnd == null ? "no longer" : "now") + " serves its log");
         }
         knownLeases.clear();
         try (var stream = client.stream(WatchGrpc.getWatchMethod(), "hasleader", "true")) {
@@ -209,6 +220,9 @@ final class BackupRecorder {
         while (!stopped) {
             jobs.poll(this::append);
             var response = next(stream, unforced ? 0 : TICK_NANOS);
+            // Not every entry has an event.
+            if (response == null && !unforced && file != null && entries != null)
+                unforced = entries.fetch(client, this::append);
             long nanos = System.nanoTime();
             if (unforced && (response == null || nanos - unforcedNanos > FORCE_NANOS)) {
                 Objects.requireNonNull(file).force();
@@ -257,14 +271,15 @@ final class BackupRecorder {
 
     private void onResponse(RpcClient client, WatchResponse response) throws IOException, HistoryGapException {
         if (response.getCanceled()) throw canceled(response);
-        if (response.getCreated()) {
-            requireCluster(response.getHeader().getClusterId());
-            created = response;
-        }
+        if (response.getCreated()) created = response;
         boolean full = file != null && (file.bytes() >= MAX_FILE_BYTES || now() - fileMillis >= MAX_FILE_AGE_MILLIS);
         if (full && !inRevision) finishFile();
         if (file == null) beginFile();
-        saveLeases(client, response);
+        if (entries == null) saveLeases(client, response);
+        else if (response.getEventsCount() > 0) {
+            long revision = response.getEventsList().getLast().getKv().getModRevision();
+            while (!entries.covers(revision)) entries.fetch(client, this::append);
+        }
         try {
             revisions.add(response, (event, sub) -> {});
         } catch (RevisionTracker.MissingRevisionException e) {
@@ -295,6 +310,7 @@ final class BackupRecorder {
         fileMillis = now();
         file = BackupDirectory.createChangeFile(
                 Objects.requireNonNull(series), Instant.ofEpochMilli(fileMillis), revisions.lastComplete() + 1);
+        if (entries != null) append(entries.position());
         append(Objects.requireNonNull(created));
     }
 

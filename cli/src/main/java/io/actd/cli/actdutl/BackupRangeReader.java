@@ -56,7 +56,7 @@ public final class BackupRangeReader {
 
     private void readChanges(RestorePoint point) throws IOException {
         long from = point.snapshot().revision();
-        try (var changes = point.series().changesAfter(from)) {
+        try (var changes = point.series().changesAfter(point.snapshot())) {
             while (changes.revisions().lastComplete() < point.revision()) {
                 boolean more = changes.next((change, sub) -> {
                     var kv = change.getKv();

@@ -128,7 +128,7 @@ final class BackupVerifier {
             store.file().read("key", records::accept);
         }
         if (snapshot.revision() == to) return;
-        try (var changes = series.changesAfter(snapshot.revision())) {
+        try (var changes = series.changesAfter(snapshot)) {
             boolean more = true;
             while (more && changes.revisions().lastComplete() < to) {
                 more = changes.next((change, sub) -> {

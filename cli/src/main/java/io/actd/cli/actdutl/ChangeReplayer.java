@@ -6,7 +6,6 @@ import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.restore.StoreBuilder;
@@ -19,7 +18,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Replays the changes of a backup from its snapshot up to the target revision. The store gets the same records as the
+ * Replays the watch events of a backup that has no log, such as one of etcd, up to the target revision. The store gets the same records as the
  * server had, is compacted to the same revision, and keeps the leases of live keys. Needs as much memory as a member
  * with these keys.
  */
@@ -31,7 +30,7 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
     private static final int RECORDS_PER_STEP = 10_000;
 
     @Override
-    public long addTo(StoreBuilder store, long revision) throws IOException {
+    public long addTo(StoreFile snapshot, StoreBuilder store, long revision) throws IOException {
         if (target.revision() == revision) return revision;
         var ofSnapshot = leases(store.flush());
         long compacted = put(store, revision);
@@ -55,7 +54,7 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
         var buffer = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
         var times = RevisionTimes.load(buffer, from);
         long timed = from;
-        try (var changes = target.series().changesAfter(from);
+        try (var changes = target.series().changesAfter(target.snapshot());
                 var progress = new ProgressBar("adding changes", 0)) {
             while (changes.revisions().lastComplete() < target.revision()) {
                 boolean more = changes.next((change, sub) -> {
@@ -87,11 +86,16 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
                 MvccStore.load(buffer, DataDirBuilder.ENVIRONMENT, (key, lease) -> usedLeases.add(lease), CACHE_BYTES);
         if (revision > store.compactedRevision()) store.compact(revision);
         flush(buffer);
+        finishCompactions(store, buffer);
+        store.defragment(nanos -> {});
+    }
+
+    /** Removes the compacted records of a store that has just been flushed. */
+    static void finishCompactions(MvccStore store, BufferedBackend buffer) {
         for (var run = store.compactionRun(); run != null; run = store.compactionRun()) {
             while (run.step(RECORDS_PER_STEP)) {}
             flush(buffer);
         }
-        store.defragment(nanos -> {});
     }
 
     private static void flush(BufferedBackend buffer) {
@@ -101,14 +105,10 @@ record ChangeReplayer(RestorePoint target) implements Restorer.ChangeSource {
 
     /** Keeps a lease newer than the snapshot only if a key uses it: the backup does not record revocations. */
     private static void reconcileLeases(StoreBuilder store, Set<Long> ofSnapshot, Set<Long> used) {
-        var unused = new WriteBatch();
-        try (var records = store.flush().scan(Bucket.LEASE, new byte[0], null)) {
-            while (records.next()) {
-                long id = EtcdRecords.leaseId(records.key());
-                if (!used.remove(id) && !ofSnapshot.contains(id)) unused.delete(Bucket.LEASE, records.key());
-            }
-        }
-        if (!unused.isEmpty()) store.flush().write(unused, false);
+        store.removeIf(Bucket.LEASE, key -> {
+            long id = EtcdRecords.leaseId(key);
+            return !used.remove(id) && !ofSnapshot.contains(id);
+        });
         for (long unknown : used) EtcdRecords.lease(unknown, UNKNOWN_TTL_SECONDS, store::put);
     }
 }

@@ -16,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param walDir null if it is within the data directory
  */
 record Exporter(Path dataDir, @Nullable Path walDir) {
+    // The fields of a command that only actd has. etcd may ignore just the time and the grant IDs.
+    private static final int FIRST_ACTD_FIELD = 200;
+    private static final int LAST_ACTD_FIELD = 299;
+
     /**
      * @param index the last entry in the store
      * @param omitted describes each kind of state that the store has and etcd cannot keep
@@ -61,12 +65,10 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
     }
 
     private static List<String> omitted(Backend backend) {
-        var omitted = new ArrayList<String>();
-        if (hasRecords(backend, Bucket.QUOTAS)) omitted.add("prefix quotas: they are no longer enforced");
-        if (hasRecords(backend, Bucket.REQUESTS)) omitted.add("request IDs: a retried write is applied again");
-        if (hasRecords(backend, Bucket.REVISION_TIMES))
-            omitted.add("the times of revisions: history can be read only by revision");
-        return omitted;
+        return Stream.of(Bucket.values())
+                .filter(bucket -> !bucket.isEtcd() && hasRecords(backend, bucket))
+                .map(Bucket::lostInExport)
+                .toList();
     }
 
     private static void requireKnownToEtcd(Entry entry, boolean hasQuotas) {
@@ -81,10 +83,14 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
         if (entry.type() == Entry.Type.CONF_CHANGE)
             return ConfChanges.isReplacement(entry.payload().bytes()) ? "replaces a member whose disk was lost" : null;
         var command = Command.decode(entry.payload());
-        if (command.hasUndo()) return "is an undo";
-        if (command.hasQuotaSet()) return "sets a prefix quota";
-        if (command.hasPutOptions()) return "puts a key with a TTL or a sequential key";
-        if (!command.getClientRequestId().isEmpty()) return "has a request ID";
+        for (var field : command.toBuilder()
+                .clearUnixMillis()
+                .clearLeaseGrantIds()
+                .getAllFields()
+                .keySet()) {
+            if (field.getNumber() >= FIRST_ACTD_FIELD && field.getNumber() <= LAST_ACTD_FIELD)
+                return "uses " + field.getName();
+        }
         return hasQuotas && (command.hasPut() || command.hasTxn()) ? "is subject to prefix quotas" : null;
     }
 

@@ -113,7 +113,7 @@ public final class OfflineBackupCommands implements Runnable {
         @Override
         void run(BackupDirectory backup) throws IOException {
             var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse("--at", at), series);
-            printError(member.restore(target.snapshot().path(), true, new ChangeReplayer(target)));
+            printError(member.restore(target.snapshot().path(), true, LogReplayer.upTo(target, this::printError)));
         }
     }
 

@@ -5,17 +5,16 @@ import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
+import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.state.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.raft.HardState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -33,14 +32,11 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
     /** Adds changes to a store that was filled from a snapshot. */
     @FunctionalInterface
     interface ChangeSource {
-        ChangeSource NONE = (store, revision) -> revision;
+        ChangeSource NONE = (snapshot, store, revision) -> revision;
 
         /** Returns the new revision. */
-        long addTo(StoreBuilder store, long revision) throws IOException;
+        long addTo(StoreFile snapshot, StoreBuilder store, long revision) throws IOException;
     }
-
-    private static final Set<Bucket> MEMBERSHIP_BUCKETS = Set.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED);
-    private static final Set<String> RAFT_META_KEYS = Set.of("consistent_index", "term", "confState");
 
     /** Returns the revision of the new store. */
     long writeTo(Path dataDir, @Nullable Path walDir) throws IOException {
@@ -64,20 +60,21 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
                 var store = target.newStore()) {
             snapshot.read("restoring", (bucket, key, value) -> {
                 revision[0] = Math.max(revision[0], revision(bucket, key, value));
-                if (!isOld(bucket, key)) store.put(bucket, key, value);
+                store.put(bucket, key, value);
             });
-            revision[0] = laterChanges.addTo(store, revision[0]);
+            revision[0] = laterChanges.addTo(snapshot, store, revision[0]);
+            long replayedIndex = ConsistentIndexReader.entry(store.flush()).index(); // 0 if no log was replayed
             if (bumpRevision > 0) {
                 revision[0] += bumpRevision;
                 RevisionRecords.bumpRevision(revision[0], store::put);
             }
-            addInitialMembers(store);
+            replaceMembers(store);
             var snapshotMetadata = store.finish();
             var owner = new WalMetadata(initialMembers.self(), initialMembers.clusterId());
             var log = new WalTail(owner, new HardState(InitialMembers.TERM, 0, snapshotMetadata.index()), List.of());
             store.close();
             target.markRestored(initialMembers.marker());
-            target.finish(snapshotMetadata, log, incarnation(result(checked), revision[0]));
+            target.finish(snapshotMetadata, log, incarnation(result(checked), replayedIndex, revision[0]));
         }
         return revision[0];
     }
@@ -100,26 +97,22 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         return bucket == Bucket.META ? RevisionRecords.compactedRevision(key, value) : 0;
     }
 
-    private static boolean isOld(Bucket bucket, byte[] key) {
-        return MEMBERSHIP_BUCKETS.contains(bucket)
-                || (bucket == Bucket.META && RAFT_META_KEYS.contains(new String(key, StandardCharsets.US_ASCII)));
-    }
-
-    private void addInitialMembers(StoreBuilder store) {
+    /** Also overwrites the applied index, its term and the Raft configuration. */
+    private void replaceMembers(StoreBuilder store) {
         var bootstrapped = initialMembers.store();
-        for (var bucket : List.of(Bucket.MEMBERS, Bucket.META)) {
-            try (var records = bootstrapped.scan(bucket, new byte[0], null)) {
-                while (records.next()) store.put(bucket, records.key(), records.value());
-            }
+        for (var bucket : Bucket.values()) {
+            if (bucket.content() == Bucket.Content.MEMBERSHIP) store.removeIf(bucket, key -> true);
+            if (bucket.content() != Bucket.Content.DATA)
+                bootstrapped.forEach(bucket, (key, value) -> store.put(bucket, key, value));
         }
     }
 
     /**
-     * Derives a distinct incarnation for each snapshot and revision: members of different incarnations reject each
+     * Derives a distinct incarnation for each restored state: members of different incarnations reject each
      * other's messages.
      */
-    private Incarnation incarnation(byte[] sha256, long revision) {
-        long snapshot = ByteBuffer.wrap(sha256).getLong();
+    private Incarnation incarnation(byte[] sha256, long replayedIndex, long revision) {
+        long snapshot = ByteBuffer.wrap(sha256).getLong() + replayedIndex;
         return new Incarnation(
                 MemberIds.cluster(List.of(initialMembers.clusterId(), snapshot, revision)),
                 System.currentTimeMillis(),

@@ -29,14 +29,17 @@ record StoreFile(BoltFile file) implements Closeable {
 
     static StoreFile open(Path path) throws IOException {
         requireFile(path);
-        var file = BoltFile.open(path);
-        boolean hasMeta = false;
-        for (var bucket : file.buckets()) hasMeta |= bucket.equals("meta");
-        if (!hasMeta) {
-            file.close();
+        var store = new StoreFile(BoltFile.open(path));
+        if (!store.has("meta")) {
+            store.close();
             throw CommandException.error(path + " is a bbolt file, but not an etcd store: it has no bucket \"meta\"");
         }
-        return new StoreFile(file);
+        return store;
+    }
+
+    boolean has(String bucket) {
+        for (var name : file.buckets()) if (name.equals(bucket)) return true;
+        return false;
     }
 
     private static void requireFile(Path path) {

@@ -32,11 +32,25 @@ public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot
         return !changes.isEmpty() && changes.getFirst().firstRevision() <= snapshot.revision() + 1;
     }
 
-    /** Opens a reader for the changes after a revision; it may also return earlier ones. The reader fails at a gap. */
-    public SeriesReader changesAfter(long revision) {
+    /** Whether the change files have the server's log entries too. Either all of them begin with a page of the log, or none. */
+    public boolean hasLog() throws IOException {
+        try (var reader = new SeriesReader(changes, Long.MAX_VALUE)) {
+            return reader.next((event, sub) -> {}) && reader.lastLogPage() != null;
+        }
+    }
+
+    /** Opens a reader for the changes after a snapshot; it may also return earlier ones. The reader fails at a gap. */
+    public SeriesReader changesAfter(SavedSnapshot snapshot) {
+        return new SeriesReader(filesAfter(snapshot), snapshot.revision());
+    }
+
+    /** Returns the files that may have what a snapshot lacks. The time matters because not every log entry has a revision. */
+    List<ChangeFile> filesAfter(SavedSnapshot snapshot) {
         int from = 0;
-        while (from + 1 < changes.size() && changes.get(from + 1).firstRevision() <= revision + 1) from++;
-        return new SeriesReader(changes.subList(from, changes.size()), revision);
+        while (from + 1 < changes.size()
+                && changes.get(from + 1).firstRevision() <= snapshot.revision() + 1
+                && changes.get(from + 1).time().isBefore(snapshot.time())) from++;
+        return changes.subList(from, changes.size());
     }
 
     /**

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.ReadLogResponse;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -23,6 +24,7 @@ public record ChangeRecord(long millis, Message message) {
             case WatchResponse changes -> 1;
             case HashKVResponse hash -> 2;
             case LeaseTimeToLiveResponse lease -> 3;
+            case ReadLogResponse page -> 4;
             default -> throw new IllegalArgumentException("unsupported message type: " + message.getClass());
         };
     }
@@ -32,6 +34,7 @@ public record ChangeRecord(long millis, Message message) {
             case 1 -> WatchResponse.parseFrom(message);
             case 2 -> HashKVResponse.parseFrom(message);
             case 3 -> LeaseTimeToLiveResponse.parseFrom(message);
+            case 4 -> ReadLogResponse.parseFrom(message);
             default ->
                 throw new InvalidProtocolBufferException("unknown record type " + type + ", from a newer version");
         };

@@ -13,8 +13,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshot the snapshot to restore first
  * @param revision the revision up to which changes are replayed onto it
+ * @param time the log is replayed as far as it was saved by then; null to end with the entry that wrote the revision
  */
-public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long revision) {
+public record RestorePoint(
+        BackupSeries series,
+        SavedSnapshot snapshot,
+        long revision,
+        @Nullable Instant time) {
+    /** Whether nothing is replayed. */
+    public boolean isSnapshot() {
+        return endsAt(snapshot.revision()) || series.changes().isEmpty();
+    }
+
+    /** Whether the replay ends as soon as it has reached this revision. */
+    public boolean endsAt(long reached) {
+        return time == null && reached >= revision;
+    }
+
+    /** Whether a record that was saved at this Unix time is replayed. */
+    public boolean includes(long millis) {
+        return time == null || !Instant.ofEpochMilli(millis).isAfter(time);
+    }
+
     /**
      * Finds the restore point for a revision or time.
      *
@@ -31,7 +51,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
                     case PointInTime.Revision wanted -> at(all, wanted.revision());
                     case PointInTime.Time wanted -> {
                         var series = seriesAt(backup, all, wanted.time());
-                        yield within(series, revisionAt(series, wanted.time()));
+                        yield within(series, revisionAt(series, wanted.time()), wanted.time());
                     }
                 };
         if (found != null) return found;
@@ -53,7 +73,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
         for (var series : all.reversed()) {
             if (series.snapshots().isEmpty()) continue;
             var snapshot = series.snapshots().getLast();
-            return new RestorePoint(series, snapshot, Math.max(snapshot.revision(), lastRevision(series)));
+            return new RestorePoint(series, snapshot, Math.max(snapshot.revision(), lastRevision(series)), Instant.MAX);
         }
         return null;
     }
@@ -68,7 +88,7 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
     private static @Nullable RestorePoint at(List<BackupSeries> all, long revision) throws IOException {
         var found = new ArrayList<RestorePoint>();
         for (var series : all) {
-            var point = within(series, revision);
+            var point = within(series, revision, null);
             if (point != null) found.add(point);
         }
         if (found.size() < 2) return found.isEmpty() ? null : found.getFirst();
@@ -82,12 +102,20 @@ public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long rev
         throw CommandException.error(text.toString());
     }
 
-    private static @Nullable RestorePoint within(BackupSeries series, long revision) throws IOException {
+    private static @Nullable RestorePoint within(BackupSeries series, long revision, @Nullable Instant time)
+            throws IOException {
         var snapshot = series.snapshotAtOrBefore(revision);
         if (snapshot == null) return null;
+        // A later snapshot of the same revision may have other users or quotas.
+        for (var each : series.snapshots()) {
+            if (time != null
+                    && each.revision() <= revision
+                    && !each.time().plusSeconds(1).isAfter(time)
+                    && series.hasChangesSince(each)) snapshot = each;
+        }
         boolean restorable = snapshot.revision() == revision
                 || (series.hasChangesSince(snapshot) && revision <= lastRevision(series));
-        return restorable ? new RestorePoint(series, snapshot, revision) : null;
+        return restorable ? new RestorePoint(series, snapshot, revision, time) : null;
     }
 
     private static BackupSeries seriesAt(BackupDirectory backup, List<BackupSeries> all, Instant time) {

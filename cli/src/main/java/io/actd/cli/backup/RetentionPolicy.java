@@ -72,12 +72,8 @@ public record RetentionPolicy(int hours, int days, int weeks) {
         int first = 0;
         while (first + 1 < snapshots.size() && !snapshots.get(first + 1).time().isAfter(from)) first++;
         snapshots.stream().skip(first).forEach(snapshot -> needed.add(snapshot.path()));
-        long revision = snapshots.isEmpty() ? 0 : snapshots.get(first).revision();
-        var changes = series.changes();
-        for (int i = 0; i < changes.size(); i++) {
-            boolean isOld = i + 1 < changes.size() && changes.get(i + 1).firstRevision() <= revision + 1;
-            if (!isOld) needed.add(changes.get(i).path());
-        }
+        var changes = snapshots.isEmpty() ? series.changes() : series.filesAfter(snapshots.get(first));
+        changes.forEach(file -> needed.add(file.path()));
     }
 
     private static void keepLastOfEach(

@@ -1,7 +1,9 @@
 package io.actd.cli.backup;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,7 @@ public final class SeriesReader implements AutoCloseable {
     private int nextFile;
     private @Nullable ChangeReader file;
     private @Nullable ChangeRecord record;
+    private @Nullable ReadLogResponse lastLogPage;
     private long clusterId;
 
     /**
@@ -35,6 +38,10 @@ public final class SeriesReader implements AutoCloseable {
             if (next != null) {
                 record = next;
                 if (next.message() instanceof WatchResponse response) add(response, changes);
+                if (next.message() instanceof ReadLogResponse page) {
+                    if (lastLogPage != null) requireNoGap(AppliedLog.lastIndex(lastLogPage), page);
+                    lastLogPage = page;
+                }
                 return true;
             }
             if (nextFile == files.size()) return false;
@@ -50,6 +57,17 @@ public final class SeriesReader implements AutoCloseable {
         if (following.firstRevision() <= missing) return;
         throw new IOException("changes from revision " + missing + " to " + (following.firstRevision() - 1)
                 + " are missing: a file before " + following.path() + " is lost");
+    }
+
+    /** Throws if log entries are missing between this index and the page. */
+    public static void requireNoGap(long index, ReadLogResponse page) throws IOException {
+        if (page.getAfterIndex() > index)
+            throw new IOException("log entries " + (index + 1) + " to " + page.getAfterIndex() + " are missing");
+    }
+
+    /** The last page of the log that was read, or null. */
+    public @Nullable ReadLogResponse lastLogPage() {
+        return lastLogPage;
     }
 
     private void add(WatchResponse response, RevisionTracker.EventConsumer changes) throws IOException {

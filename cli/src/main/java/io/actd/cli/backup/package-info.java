@@ -15,10 +15,11 @@
  *
  * Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time of receipt, since the epoch; it
  * never decreases. {@code crc} is the CRC-32C of the whole file up to here without the other checksums, so it also shows that a
- * record is missing. Messages are server responses in etcd's API: type 1 is a {@code WatchResponse} of a watch of all keys,
- * 2 a {@code HashKVResponse} to compare with, 3 the {@code LeaseTimeToLiveResponse} of a lease that a later change uses. A file
- * begins with the response that created the watch. A revision may be repeated; a revision of which a file has only a part does not
- * count.
+ * record is missing. Messages are server responses: type 1 is a {@code WatchResponse} of a watch of all keys,
+ * 2 a {@code HashKVResponse} to compare with, 3 the {@code LeaseTimeToLiveResponse} of a lease that a later change uses, 4 a
+ * {@code ReadLogResponse}. A series of actd has type 4 instead of 3: each file begins with an empty page that says where its log
+ * entries begin, and an entry precedes its events. The first {@code WatchResponse} of a file is the one that created the watch. A
+ * revision may be repeated; a revision of which a file has only a part does not count.
  */
 @NullMarked
 package io.actd.cli.backup;

@@ -14,6 +14,7 @@ import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
 import io.actd.node.Actd;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.testkit.Etcd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -439,6 +440,83 @@ class BackupTest {
                     new ActdctlRunner(member.clientUrls().getFirst())
                             .run("get", "k")
                             .out());
+        }
+    }
+
+    @Test
+    void logIsIncompleteOrContradictsTheEvents_restoreFails() throws Exception {
+        save(Duration.ZERO);
+        awaitSaved(1);
+        for (var value : List.of("first", "second")) awaitSaved(put("k", value));
+        stopBackup();
+        ForgedChanges.replaceValue(backup(), "second", "x");
+        var output = actdutl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
+        assertTrue(output.startsWith("1 ") && output.contains("differ at revision 3"), output);
+        ForgedChanges.removeLogPages(backup(), "first");
+        output = actdutl("backup", "verify", backup());
+        assertTrue(output.startsWith("1 ") && output.contains("log entries"), output);
+    }
+
+    @Test
+    void backupWithoutLog_restoresKeysWithAWarningAndIsNotContinued() throws Exception {
+        put("k", "1");
+        save(Duration.ZERO);
+        awaitSaved(2);
+        awaitSaved(put("leased", "2", "--ttl", "600s"));
+        var time = TimeTravelCommandsTest.betweenWrites();
+        awaitSaved(put("k", "3"));
+        stopBackup();
+        ForgedChanges.removeLog(backup());
+        var peer = TestServer.peerUrl();
+        var output = actdutl(
+                "backup",
+                "restore",
+                backup(),
+                "--data-dir",
+                directory.resolve("new"),
+                "--initial-cluster",
+                "default=" + peer,
+                "--initial-advertise-peer-urls",
+                peer);
+        assertTrue(output.startsWith("0 Warning: "), output);
+        try (var member = TestServer.start(directory.resolve("new"), "http://127.0.0.1:0", peer)) {
+            var restored = new ActdctlRunner(member.clientUrls().getFirst());
+            assertEquals(keyValues(tool, 0), keyValues(restored, 0));
+            assertEquals(tool.run("lease", "list"), restored.run("lease", "list"));
+            assertEquals("k\n1\n", restored.run("get", "k", "--at", time).out());
+        }
+        save(Duration.ZERO);
+        await(() -> log.size() > 2 && log.getLast().startsWith("saved a snapshot"));
+        stopBackup();
+        assertTrue(new BackupDirectory(backup()).series().getLast().hasLog());
+    }
+
+    @Test
+    @Tag("slow")
+    void backupOfEtcd_restoresKeysAndTheirLeases() throws Exception {
+        var url = TestServer.peerUrl();
+        var etcd = new ProcessBuilder(
+                        Etcd.binary("etcd"),
+                        "--data-dir=" + directory.resolve("etcd"),
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=" + TestServer.peerUrl())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        tool = new ActdctlRunner(url);
+        try (var backup = new ContinuousBackup(url, "unused", backup())) {
+            var lease = tool.run("lease", "grant", "600").out().split(" ")[1];
+            put("leased", "x", "--lease=" + lease);
+            backup.awaitSaved();
+            var peer = TestServer.peerUrl();
+            assertTrue(backup.restore(directory.resolve("new"), peer).startsWith("Warning: "));
+            try (var member = TestServer.start(directory.resolve("new"), "http://127.0.0.1:0", peer)) {
+                var restored = new ActdctlRunner(member.clientUrls().getFirst());
+                assertEquals(keyValues(tool, 0), keyValues(restored, 0));
+                assertTrue(restored.run("lease", "timetolive", lease).out().contains("granted with TTL(600s)"));
+            }
+        } finally {
+            etcd.destroyForcibly().waitFor();
         }
     }
 

@@ -1,23 +1,30 @@
 package io.actd.cli.actdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.common.CommandRunner;
 import io.actd.node.Actd;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.bbolt.BoltFile;
 import io.actd.testkit.MemberFlags;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What only actd stores, after {@code snapshot save} and {@code snapshot restore}. */
+/** What only actd stores, after the restore of a snapshot or a continuous backup. */
 class RestoredExtensionsTest {
     @TempDir
     Path directory;
@@ -73,6 +80,102 @@ class RestoredExtensionsTest {
             assertEquals(first, writeOnce(tool.endpoint()));
             var error = tool.run("put", "limited/b", "v").err();
             assertTrue(error.contains("is limited to 1 key"), error);
+        }
+    }
+
+    private static String run(Actd member, String line) {
+        var result = new ActdctlRunner(member.clientUrls().getFirst()).run(line.split(" "));
+        assertEquals(0, result.exitCode(), line + ": " + result.err());
+        return result.out();
+    }
+
+    private ContinuousBackup backup(Actd member) throws Exception {
+        return new ContinuousBackup(member.clientUrls().getFirst(), "pw", directory.resolve("backup"));
+    }
+
+    private Actd restored(ContinuousBackup backup, String name, String... flags) throws Exception {
+        var peerUrl = TestServer.peerUrl();
+        backup.restore(directory.resolve(name), peerUrl, flags);
+        return TestServer.start(directory.resolve(name), "http://127.0.0.1:0", peerUrl);
+    }
+
+    private static List<String> records(Path snapshot, Bucket bucket) throws IOException {
+        var records = new ArrayList<String>();
+        try (var file = BoltFile.open(snapshot)) {
+            file.read(
+                    new String(bucket.bucketName(), StandardCharsets.US_ASCII),
+                    (key, value) -> records.add(
+                            HexFormat.of().formatHex(key) + "=" + HexFormat.of().formatHex(value)));
+        }
+        return records;
+    }
+
+    @Test
+    void everyBucketChangesAfterTheSnapshot_backupRestoresTheSameRecords() throws Exception {
+        var original = directory.resolve("original.db");
+        var copy = directory.resolve("copy.db");
+        try (var server = TestServer.start(directory.resolve("old"))) {
+            var endpoint = server.clientUrls().getFirst();
+            run(server, "put early v --ttl 600s"); // waits for the cluster version, on which the later entries depend
+            try (var backup = backup(server)) {
+                for (var line : List.of(
+                        "quota set q/ --max-keys 5",
+                        "put q/a 1 --request-id " + nowMillis + "-a",
+                        "put q/a 2",
+                        "undo q/ --to 3 --yes",
+                        "del early",
+                        "compaction --physical 4",
+                        "put late v --ttl 600s",
+                        "lease grant 600",
+                        "member add other --learner --peer-urls http://127.0.0.1:1",
+                        "role add r",
+                        "user add root:pw",
+                        "user grant-role root root")) run(server, line);
+                post(
+                        endpoint,
+                        "/v3/maintenance/alarm",
+                        "{\"action\": \"ACTIVATE\", \"memberID\": 1, \"alarm\": \"NOSPACE\"}",
+                        "memberID");
+                run(server, "auth enable");
+                run(server, "--user root:pw snapshot save " + original);
+                backup.awaitSaved();
+                try (var member = restored(backup, "new")) {
+                    run(member, "--user root:pw snapshot save " + copy);
+                    assertEquals(
+                            1, run(member, "--user root:pw member list").lines().count());
+                }
+                var first = backup.series().snapshots().getLast().path();
+                for (var bucket : Bucket.values()) {
+                    if (bucket.content() != Bucket.Content.DATA) continue;
+                    assertNotEquals(
+                            records(first, bucket), records(original, bucket), "this test must change " + bucket);
+                    assertEquals(records(original, bucket), records(copy, bucket), bucket.name());
+                }
+            }
+        }
+    }
+
+    @Test
+    void restoreOfAPointInTime_hasTheRequestIdsAndRolesOfThatPoint() throws Exception {
+        try (var server = TestServer.start(directory.resolve("old"));
+                var backup = backup(server)) {
+            var first = "put a 1 --request-id " + nowMillis + "-first";
+            var second = "put a 2 --request-id " + nowMillis + "-second";
+            for (var line : List.of(first, second, "role add kept")) run(server, line);
+            backup.awaitSaved();
+            var time = TimeTravelCommandsTest.betweenWrites();
+            run(server, "role delete kept");
+            backup.awaitSaved();
+
+            try (var member = restored(backup, "revision", "--at=2")) {
+                run(member, second);
+                run(member, first);
+                assertEquals("a\n2\n", run(member, "get a"));
+                assertEquals("", run(member, "role list"));
+            }
+            try (var member = restored(backup, "time", "--at=" + time)) {
+                assertEquals("kept\n", run(member, "role list"));
+            }
         }
     }
 }

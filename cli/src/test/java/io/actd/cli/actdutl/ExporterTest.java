@@ -43,13 +43,12 @@ class ExporterTest {
         assertNull(refusal(put(), false));
         assertNull(refusal(InternalRaftRequest.newBuilder(), true));
         assertEquals("is subject to prefix quotas", refusal(put(), true));
-        assertEquals("has a request ID", refusal(put().setClientRequestId(ByteString.copyFromUtf8("id")), false));
+        assertEquals("uses client_request_id", refusal(put().setClientRequestId(ByteString.copyFromUtf8("id")), false));
         assertTrue(refusal(put().setPutOptions(PutOptions.getDefaultInstance()), false)
-                .contains("TTL"));
-        assertEquals("is an undo", refusal(put().clearPut().setUndo(UndoRequest.getDefaultInstance()), false));
+                .contains("put_options"));
+        assertEquals("uses undo", refusal(put().clearPut().setUndo(UndoRequest.getDefaultInstance()), false));
         assertEquals(
-                "sets a prefix quota",
-                refusal(put().clearPut().setQuotaSet(QuotaSetRequest.getDefaultInstance()), false));
+                "uses quota_set", refusal(put().clearPut().setQuotaSet(QuotaSetRequest.getDefaultInstance()), false));
     }
 
     @Test

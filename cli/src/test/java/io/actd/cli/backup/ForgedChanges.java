@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
@@ -23,6 +24,19 @@ public final class ForgedChanges {
                 backup,
                 message ->
                         message instanceof HashKVResponse hash && hash.getHashRevision() < revision ? null : message);
+    }
+
+    /** Removes the log entries, as in a backup of a server that does not serve them. */
+    public static void removeLog(Path backup) throws IOException {
+        rewrite(backup, message -> message instanceof ReadLogResponse ? null : message);
+    }
+
+    /** Removes the pages of the log that contain a text. */
+    public static void removeLogPages(Path backup, String text) throws IOException {
+        rewrite(
+                backup,
+                message ->
+                        message instanceof ReadLogResponse && message.toString().contains(text) ? null : message);
     }
 
     /** @param change returns null to remove a message */

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetentionPolicyTest {
@@ -24,7 +25,7 @@ class RetentionPolicyTest {
         var snapshots = new ArrayList<SavedSnapshot>();
         var changes = new ArrayList<ChangeFile>();
         for (int day = firstDay; day <= lastDay; day++) {
-            snapshots.add(new SavedSnapshot(Path.of("s" + day), day(day), 100L * day));
+            snapshots.add(new SavedSnapshot(Path.of("s" + day), day(day).plusSeconds(1), 100L * day));
             changes.add(new ChangeFile(Path.of("c" + day), day(day), 100L * day + 1, true));
             changes.add(new ChangeFile(Path.of("c" + day + ".5"), day(day + 0.5), 100L * day + 51, true));
         }
@@ -69,5 +70,14 @@ class RetentionPolicyTest {
     void malformedPolicy_isRejected() {
         for (var rules : List.of("24", "24h;7d", "h", "5y", ""))
             assertThrows(CommandException.class, () -> RetentionPolicy.parse(rules));
+    }
+
+    @Test
+    void filesWithoutRevisionsAfterTheSnapshot_areKeptForTheirLogEntries() {
+        var changes = Stream.of(0, 1, 2, 3)
+                .map(day -> new ChangeFile(Path.of("c" + day), day(day), 8, true))
+                .toList();
+        var snapshots = List.of(new SavedSnapshot(Path.of("s"), day(1.5), 7));
+        assertEquals("s c1 c2 c3", kept("1h", day(4), new BackupSeries(Path.of("idle"), day(0), snapshots, changes)));
     }
 }

@@ -37,7 +37,7 @@ final class Routes {
         add(
                 "actdpb.Extension",
                 "actd",
-                "Usage usage, QuotaSet quota/set, QuotaList quota/list, RevisionAt revision-at, Changes changes, Undo undo, Search search, LeaseList leases, ClusterStatus status");
+                "Usage usage, QuotaSet quota/set, QuotaList quota/list, RevisionAt revision-at, Changes changes, Undo undo, Search search, LeaseList leases, ClusterStatus status, ReadLog log");
         add("v3lockpb.Lock", "lock", "Lock lock, Unlock unlock");
         add(
                 "v3electionpb.Election",

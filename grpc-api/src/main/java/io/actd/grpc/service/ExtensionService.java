@@ -15,6 +15,8 @@ import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaSetResponse;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.RevisionAtResponse;
 import io.actd.protocol.extension.SearchRequest;
@@ -93,5 +95,11 @@ public final class ExtensionService implements Extension {
     @Requires(value = USER, voter = false)
     public CompletionStage<ClusterStatusResponse> clusterStatus(ClusterStatusRequest request) {
         return status.report();
+    }
+
+    @Override
+    @Requires(value = CHECKED_LATER, voter = false)
+    public CompletionStage<ReadLogResponse> readLog(ReadLogRequest request) {
+        return localReads.readLog(request);
     }
 }

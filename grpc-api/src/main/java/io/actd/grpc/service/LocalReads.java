@@ -11,6 +11,8 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Serves Search and LeaseList of {@code actdpb.Extension} from this member's state, without a quorum. */
+/** Serves Search, LeaseList and ReadLog of {@code actdpb.Extension} from this member's state, without a quorum. */
 public final class LocalReads {
     private static final long TTL_TIMEOUT_MILLIS = 1000;
     private static final int MAX_TTL_PERMITS = 4096;
@@ -37,6 +39,7 @@ public final class LocalReads {
     // Each computes one page at a time. Waiting calls are bounded by the memory budget for calls.
     private final Executor searches;
     private final Executor leaseLists;
+    private final Executor logReads;
 
     /**
      * Bounds the pages that wait for the leader: one permit for each lease and for each {@link #BYTES_PER_PERMIT}. Their
@@ -51,6 +54,8 @@ public final class LocalReads {
         this.access = access;
         this.searches = MoreExecutors.newSequentialExecutor(
                 task -> member.listExecutor().execute(task));
+        this.logReads = MoreExecutors.newSequentialExecutor(
+                task -> member.blockingExecutor().execute(task));
         this.leaseLists = MoreExecutors.newSequentialExecutor(
                 task -> member.listExecutor().execute(task));
     }
@@ -79,6 +84,16 @@ public final class LocalReads {
             if (outcome instanceof Outcome.Success ok) sendWithTtls((LeaseListResponse) ok.response(), call);
             else call.complete(outcome);
         });
+        return call.response();
+    }
+
+    CompletionStage<ReadLogResponse> readLog(ReadLogRequest request) {
+        var call = UnaryCall.current();
+        Supplier<Outcome> page = () -> Outcome.success(member.log()
+                .read(request.getAfterIndex())
+                .setHeader(member.header(member.state().appliedRevision()))
+                .build());
+        read(call, AuthChecks::requireRoot, logReads, page, call::complete);
         return call.response();
     }
 

@@ -17,9 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.Map;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +42,6 @@ final class EtcdDataDirConverter {
 
     private static final String INCOMPLETE = ".part";
     private static final String COMPLETE = ".new";
-
-    /** The buckets that must be equal on all members. The others hold the membership and per-member bookkeeping. */
-    private static final Set<Bucket> STATE_BUCKETS =
-            EnumSet.of(Bucket.KEY, Bucket.AUTH, Bucket.AUTH_USERS, Bucket.AUTH_ROLES, Bucket.LEASE, Bucket.ALARM);
 
     private final NodeConfig config;
     private final Environment environment;
@@ -119,7 +113,8 @@ final class EtcdDataDirConverter {
             for (var bucket : Bucket.values()) {
                 etcd.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
                     store.put(bucket, key, value);
-                    if (STATE_BUCKETS.contains(bucket)) data.putBytes(key).putBytes(value);
+                    if (bucket.content() == Bucket.Content.DATA)
+                        data.putBytes(key).putBytes(value);
                 });
             }
             var applied = store.finish();

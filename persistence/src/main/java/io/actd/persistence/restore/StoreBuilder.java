@@ -11,6 +11,7 @@ import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Fills a new actd store record by record. The applied index is written last, and synced together with all earlier
@@ -38,12 +39,21 @@ public final class StoreBuilder implements AutoCloseable {
     /** Adds a record in etcd's format. */
     public void put(Bucket bucket, byte[] key, byte[] value) {
         if (ConsistentIndexReader.isIndex(bucket, key)) {
+            completion.mutations().clear();
             completion.put(bucket, key, value);
             return;
         }
         batch.put(bucket, key, value);
         batchBytes += key.length + value.length;
         if (batchBytes >= BATCH_BYTES) flush();
+    }
+
+    /** Removes the records of a bucket whose keys match. */
+    public void removeIf(Bucket bucket, Predicate<byte[]> keys) {
+        try (var records = flush().scan(bucket, new byte[0], null)) {
+            while (records.next()) if (keys.test(records.key())) batch.delete(bucket, records.key());
+        }
+        flush();
     }
 
     /** Writes the pending batch, and returns the backend for direct access. */

@@ -9,6 +9,7 @@ import io.actd.persistence.state.StateMachine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
@@ -26,6 +27,12 @@ import org.jspecify.annotations.Nullable;
 public final class BoltSnapshot implements AutoCloseable {
     /** etcd's chunk size (spec MT-13). */
     static final int CHUNK_BYTES = 32 << 10;
+
+    /**
+     * An additional bucket with the unchanged records of {@link Bucket#CLUSTER}. etcd's form of the cluster version lacks the
+     * features, on which the effect of later log entries depends.
+     */
+    public static final String VERSION_BUCKET = "versions";
 
     private static final byte[] FIRST = {};
 
@@ -132,7 +139,16 @@ public final class BoltSnapshot implements AutoCloseable {
                     dryRun.put(records.key(), EtcdRecords.value(view, bucket, records.key(), records.value()));
             }
         }
+        writeVersions(dryRun);
         return dryRun.pages();
+    }
+
+    private void writeVersions(BoltWriter out) throws IOException {
+        if (buckets.stream().allMatch(Bucket::isEtcd)) return;
+        out.bucket(VERSION_BUCKET.getBytes(StandardCharsets.US_ASCII));
+        try (var cluster = view.scan(Bucket.CLUSTER, FIRST, null)) {
+            while (cluster.next()) out.put(cluster.key(), cluster.value());
+        }
     }
 
     private static MessageDigest sha256() {
@@ -184,6 +200,7 @@ public final class BoltSnapshot implements AutoCloseable {
         } else {
             current.close();
             records = null;
+            if (nextBucket == buckets.size()) writeVersions(writer);
         }
     }
 

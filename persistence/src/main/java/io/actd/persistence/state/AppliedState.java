@@ -28,6 +28,8 @@ final class AppliedState {
     final RequestDeduplicator requests;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
+    /** See {@link StateMachine#appliedRevision}. */
+    volatile long appliedRevision;
     /** Tokens belong to one store: after a snapshot is installed, clients must authenticate again. */
     final SimpleTokens tokens;
 
@@ -37,6 +39,7 @@ final class AppliedState {
         this.leases = LeaseTable.load(backend);
         this.store =
                 MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
+        this.appliedRevision = store.revision();
         this.quotas = QuotaTable.load(backend, store);
         this.times = RevisionTimes.load(backend, store.revision());
         this.cluster = ClusterTable.load(backend, options.version());

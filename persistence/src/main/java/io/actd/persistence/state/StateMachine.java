@@ -127,6 +127,11 @@ public final class StateMachine implements AutoCloseable {
         return current.get().consistentIndex.index();
     }
 
+    /** Returns the store's revision, but advances only after {@link #appliedIndex} does. */
+    public long appliedRevision() {
+        return current.get().appliedRevision;
+    }
+
     /** Returns the term of the entry at {@link #appliedIndex}. */
     public long appliedTerm() {
         return current.get().consistentIndex.term();
@@ -156,6 +161,7 @@ public final class StateMachine implements AutoCloseable {
                     case CONF_CHANGE -> applyConfChange(entry.payload());
                 };
         consistentIndex.advanceTo(entry.index(), entry.term());
+        current.get().appliedRevision = store().revision();
         return applied;
     }
 

@@ -27,6 +27,8 @@ final class SegmentList {
     private final Deque<Path> released = new ArrayDeque<>();
     private final Deque<Segment> locked;
     private List<Segment> all;
+    /** This many segments stay locked although they are not needed. */
+    volatile int retained;
 
     SegmentList(Disk disk, WalOptions options, Failpoints failpoints, List<Segment> segments) {
         this.disk = disk;
@@ -62,7 +64,7 @@ final class SegmentList {
                     Math.min(MAX_RETAINED_BYTES, disk.usableBytes(tail().path().resolveSibling(".")) / 4);
             first = Math.max(sequenceOf(keepFrom), needed - retainableBytes / options.segmentBytes());
         }
-        while (locked.getFirst().name().sequence() < first) {
+        while (locked.size() > retained && locked.getFirst().name().sequence() < first) {
             var segment = locked.removeFirst();
             segment.file().close();
             released.addLast(segment.path());

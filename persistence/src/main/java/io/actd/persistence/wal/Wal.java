@@ -69,6 +69,14 @@ public final class Wal implements AutoCloseable {
         this.extent = new Extent(segments.all(), opened.endBytes());
     }
 
+    /**
+     * From now on, keeps the last {@link WalOptions#maxWals} segments readable, for a reader that is no peer. They would
+     * be on disk anyway. Thread-safe.
+     */
+    public void retainSegments() {
+        segments.retained = options.maxWals() > 0 ? options.maxWals() : WalOptions.DEFAULTS.maxWals();
+    }
+
     Extent extent() {
         return extent;
     }

@@ -128,4 +128,16 @@ class WalEntryReaderTest {
             }
         }
     }
+
+    @Test
+    void segmentsRetained_theLastOnesStayReadableAfterASnapshot() throws IOException {
+        try (var wal = fixture.create(SMALL.withMaxWals(5))) {
+            wal.retainSegments();
+            for (int i = 1; i <= 100; i++) wal.append(batch(committed(1, i), entry(1, i, 500)));
+            wal.append(snapshot(100, 1));
+            assertEquals(5, fixture.wals().size());
+            assertEquals(
+                    21, new WalEntryReader(wal).read(80, 100, ALL).entries().size());
+        }
+    }
 }
