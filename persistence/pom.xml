@@ -14,6 +14,7 @@
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId></dependency>
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency> <!-- members are stored as JSON -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>

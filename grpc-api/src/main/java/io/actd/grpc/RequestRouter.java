@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.rpc.GrpcResponses;

@@ -13,9 +13,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.actd.grpc.audit.AuditConfig;
-import io.actd.grpc.audit.AuditConfig.Kind;
 import io.actd.grpc.audit.AuditSink;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.operation.Operation.AuditKind;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutRequest;
@@ -73,7 +73,7 @@ class AuditTest {
         }
     }
 
-    private TestServer start(Set<Kind> kinds, String... prefixes) throws Exception {
+    private TestServer start(Set<AuditKind> kinds, String... prefixes) throws Exception {
         var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
         var settings = new TestApiConfig();
         settings.audit = new AuditConfig(lines, kinds, wanted);
@@ -93,7 +93,7 @@ class AuditTest {
 
     @Test
     void completedCall_recordsCallerRequestAndStatus() throws Exception {
-        try (var server = start(EnumSet.allOf(Kind.class))) {
+        try (var server = start(EnumSet.allOf(AuditKind.class))) {
             put(server, "a \"key\"\n€", SECRET);
             var line = lines.next();
             assertEquals("/etcdserverpb.KV/Put", line.get("rpc").asText());
@@ -117,7 +117,7 @@ class AuditTest {
 
     @Test
     void putWithMetadata_recordsIt() throws Exception {
-        try (var server = start(Set.of(Kind.WRITE))) {
+        try (var server = start(Set.of(AuditKind.WRITE))) {
             var put = PutRequest.newBuilder().setKey(bytes("a")).build();
             server.callWith("actd-ttl", "30", "etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
             assertEquals("30", lines.next().get("ttl").asText());
@@ -128,7 +128,7 @@ class AuditTest {
 
     @Test
     void prefixFilter_recordsOnlyMatchingRequests() throws Exception {
-        try (var server = start(Set.of(Kind.READ, Kind.WRITE), "/app/")) {
+        try (var server = start(Set.of(AuditKind.READ, AuditKind.WRITE), "/app/")) {
             put(server, "/other", "");
             get(server, "/app", "/app"); // empty range
             get(server, "/", "/b"); // covers the whole prefix
@@ -145,7 +145,7 @@ class AuditTest {
 
     @Test
     void oversizedTxn_stillRecordsMutations() throws Exception {
-        try (var server = start(EnumSet.allOf(Kind.class), "secret")) { // read by the last operation
+        try (var server = start(EnumSet.allOf(AuditKind.class), "secret")) { // read by the last operation
             var txn = TxnRequest.newBuilder();
             var longKey = RangeRequest.newBuilder().setKey(bytes("k".repeat(2000)));
             for (int i = 0; i < 20; i++) txn.addSuccess(RequestOp.newBuilder().setRequestRange(longKey));
@@ -166,7 +166,7 @@ class AuditTest {
 
     @Test
     void sinkIsFull_requestsWait() throws Exception {
-        try (var server = start(EnumSet.allOf(Kind.class))) {
+        try (var server = start(EnumSet.allOf(AuditKind.class))) {
             var capacity = new CompletableFuture<Void>();
             lines.capacity = capacity;
             var waiting = CompletableFuture.runAsync(() -> put(server, "a", "1"), task -> new Thread(task).start());
@@ -183,7 +183,7 @@ class AuditTest {
     /** Fills every field of every request: secrets never appear, and every request produces a record. */
     @Test
     void everyRpc_isRecordedWithoutSecrets() throws Exception {
-        try (var server = start(EnumSet.allOf(Kind.class))) {
+        try (var server = start(EnumSet.allOf(AuditKind.class))) {
             var methods = Stream.of(
                             Rpc.getDescriptor(),
                             Locks.getDescriptor(),

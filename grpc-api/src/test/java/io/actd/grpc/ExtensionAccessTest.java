@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AuthEnableRequest;
@@ -180,7 +180,8 @@ class ExtensionAccessTest {
         assertEquals(DENIED, errorOf(() -> ExtensionGrpc.newBlockingStub(ann).readLog(request)));
         var commands = ExtensionGrpc.newBlockingStub(root).readLog(request).getEntriesList().stream()
                 .filter(entry -> !entry.getConfChange())
-                .map(entry -> Command.decode(Payload.of(entry.getPayload().toByteArray())))
+                .map(entry ->
+                        CommandPayload.decode(Payload.of(entry.getPayload().toByteArray())))
                 .toList();
         assertTrue(commands.stream().anyMatch(InternalRaftRequest::hasAuthEnable));
         assertFalse(commands.stream().anyMatch(InternalRaftRequest::hasAuthenticate));

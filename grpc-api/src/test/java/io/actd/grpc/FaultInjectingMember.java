@@ -11,7 +11,7 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.snapshot.AppliedLog;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -30,8 +30,8 @@ final class FaultInjectingMember implements MemberApi {
     private volatile boolean leaderless;
     private volatile boolean congested;
     private volatile long memberId;
-    private final AtomicReference<@Nullable Command> missing = new AtomicReference<>();
-    private final AtomicReference<@Nullable Command> overtaking = new AtomicReference<>();
+    private final AtomicReference<@Nullable CommandPayload> missing = new AtomicReference<>();
+    private final AtomicReference<@Nullable CommandPayload> overtaking = new AtomicReference<>();
     private final AtomicBoolean leaderChanges = new AtomicBoolean();
 
     FaultInjectingMember(MemberApi member) {
@@ -47,12 +47,12 @@ final class FaultInjectingMember implements MemberApi {
      * Simulates lag: the command appears to be applied elsewhere, and is applied here just before the next linearizable
      * read.
      */
-    void delayUntilNextRead(Command command) {
+    void delayUntilNextRead(CommandPayload command) {
         missing.set(command);
     }
 
     /** Puts this command into the log just ahead of the next proposal. */
-    void overtakeNextProposal(Command command) {
+    void overtakeNextProposal(CommandPayload command) {
         overtaking.set(command);
     }
 
@@ -86,7 +86,7 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void propose(Command command, ResponseCallback callback) {
+    public void propose(CommandPayload command, ResponseCallback callback) {
         var first = overtaking.getAndSet(null);
         if (leaderless) callback.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
         else if (first != null) member.propose(first, outcome -> member.propose(command, callback));
@@ -94,7 +94,7 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void proposeInTerm(long term, Command command, ResponseCallback callback) {
+    public void proposeInTerm(long term, CommandPayload command, ResponseCallback callback) {
         member.proposeInTerm(term, command, callback);
     }
 

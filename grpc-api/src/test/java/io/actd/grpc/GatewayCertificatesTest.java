@@ -2,7 +2,7 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.grpc.auth.AuthConfig;
+import io.actd.actors.request.AuthConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import java.net.URI;

@@ -12,9 +12,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
-import io.actd.protocol.Outcome;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -89,9 +88,7 @@ class GatewayTest {
                 .setKey(ByteString.copyFromUtf8(prefix))
                 .setRangeEnd(ByteString.copyFromUtf8(prefix + "~"))
                 .build();
-        return ((RangeResponse)
-                        ((Outcome.Success) server.member().state().reader().range(range)).response())
-                .getCount();
+        return server.member().state().store().count(KeyRange.of(range.getKey(), range.getRangeEnd()));
     }
 
     @Test

@@ -2,12 +2,12 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.grpc.auth.AuthConfig;
-import io.actd.grpc.auth.JwtClaims;
+import io.actd.actors.request.AuthConfig;
+import io.actd.actors.request.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.persistence.state.AuthInfo;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -155,7 +155,7 @@ class JwtValidityTest {
 
     private static void overtake(InternalRaftRequest.Builder change) {
         var header = RequestHeader.newBuilder().setID(member.nextRequestId()).setUsername("root");
-        member.overtakeNextProposal(Command.of(change.setHeader(header).build()));
+        member.overtakeNextProposal(CommandPayload.of(change.setHeader(header).build()));
     }
 
     private void assertKeyAccess(String expectedError) throws Exception {

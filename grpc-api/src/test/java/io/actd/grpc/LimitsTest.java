@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.actd.actors.request.Limit;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.metrics.Limit;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;

@@ -11,7 +11,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
@@ -104,9 +104,9 @@ class StateLimitsTest {
     void entriesFromAMemberWithALargerHeap_raiseTheAlarm() throws InterruptedException {
         var put = PutRequest.newBuilder().setKey(bytes(LONG.repeat(20)));
         var command = InternalRaftRequest.newBuilder()
-                .setHeader(Command.internalHeader(server.member().nextRequestId()))
+                .setHeader(CommandPayload.internalHeader(server.member().nextRequestId()))
                 .setPut(put);
-        server.member().propose(Command.of(command.build()), outcome -> {});
+        server.member().propose(CommandPayload.of(command.build()), outcome -> {});
         await("NOSPACE", () -> server.member().state().alarms().any(AlarmType.NOSPACE));
     }
 

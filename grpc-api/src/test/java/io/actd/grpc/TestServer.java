@@ -148,7 +148,8 @@ public final class TestServer implements AutoCloseable {
                         .withClassloader(WITHOUT_MANIFESTS));
         var member = view.apply(ready.get(30, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
-        var api = new ApiServer(system, member, config, metrics, serving::get);
+        var api = new ApiServer(
+                system, ApiServer.processor(system, member, config, metrics), config, metrics, serving::get);
         var server =
                 api.bind(new ListenEndpoint(new InetSocketAddress("127.0.0.1", 0), tls == null, tls), TrafficType.ALL);
         return new TestServer(system, member, api, server, serving);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalAuthenticateRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
@@ -48,7 +48,7 @@ class TokenOfOtherMemberTest {
             sendRequest(server, "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
 
             var login = InternalAuthenticateRequest.newBuilder().setName("root").setSimpleToken("later");
-            member.delayUntilNextRead(Command.of(InternalRaftRequest.newBuilder()
+            member.delayUntilNextRead(CommandPayload.of(InternalRaftRequest.newBuilder()
                     .setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
                     .setAuthenticate(login)
                     .build()));

@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.member.MemberApi;
-import io.actd.grpc.limit.CallBudget;
+import io.actd.actors.request.CallBudget;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -115,10 +116,7 @@ class WaitingCallersTest {
                 .setKey(TestServer.bytes("l/"))
                 .setRangeEnd(TestServer.bytes("l0"))
                 .build();
-        return ((io.actd.protocol.api.RangeResponse) ((io.actd.protocol.Outcome.Success)
-                                server.member().state().reader().range(all))
-                        .response())
-                .getCount();
+        return server.member().state().store().count(KeyRange.of(all.getKey(), all.getRangeEnd()));
     }
 
     @Test

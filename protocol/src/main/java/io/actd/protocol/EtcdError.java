@@ -178,4 +178,14 @@ public enum EtcdError {
     public String text() {
         return text;
     }
+
+    /** Rejects a request with a {@link RequestException} if the condition holds. */
+    public void throwIf(boolean condition) {
+        throwIf(condition, "");
+    }
+
+    /** Like {@link #throwIf(boolean)}, with a detail that follows the text. */
+    public void throwIf(boolean condition, String detail) {
+        if (condition) throw new RequestException(this, detail);
+    }
 }

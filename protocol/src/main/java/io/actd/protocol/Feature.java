@@ -10,6 +10,8 @@ package io.actd.protocol;
  * members.
  */
 public enum Feature {
+    /** What etcd has too, which every member supports. */
+    ETCD(0, ""),
     /**
      * Everything that actd adds to etcd's commands: times, request IDs, prefix quotas, undo, and puts with a TTL or a
      * sequential key. Entries carry the minimum TTL and the learner limit, a lease records its grant, and an added member

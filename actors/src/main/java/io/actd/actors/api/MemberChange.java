@@ -1,6 +1,6 @@
 package io.actd.actors.api;
 
-import io.actd.persistence.state.ConfChanges;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.protocol.api.Member;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.actd.actors.api;
 
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 
 /** Proposes commands for the replicated log. Thread-safe. */
 public interface ProposalApi {
@@ -12,13 +12,13 @@ public interface ProposalApi {
      * (spec OP-90). Fails with a timeout error after the request timeout (spec OP-61), although the command may still
      * be applied later (P-8).
      */
-    void propose(Command command, ResponseCallback callback);
+    void propose(CommandPayload command, ResponseCallback callback);
 
     /**
      * Like {@link #propose}, but only this member may append the command, and only as leader of {@code term}. Otherwise
      * it fails with {@link io.actd.protocol.EtcdError#LEADER_CHANGED}. For commands that no later leader may execute.
      */
-    void proposeInTerm(long term, Command command, ResponseCallback callback);
+    void proposeInTerm(long term, CommandPayload command, ResponseCallback callback);
 
     /** Returns whether many commands are pending and are applied late, so that clients should back off. */
     boolean isCongested();

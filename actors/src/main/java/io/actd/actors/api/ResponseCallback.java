@@ -1,6 +1,6 @@
 package io.actd.actors.api;
 
-import io.actd.persistence.state.DeferredResponse;
+import io.actd.persistence.range.DeferredResponse;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 

@@ -3,7 +3,7 @@ package io.actd.actors.applier;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import java.util.List;
@@ -29,12 +29,13 @@ public final class PendingResponses {
         final long heldBytes;
 
         /** Null if the command must not be proposed again. */
-        final @Nullable Command command;
+        final @Nullable CommandPayload command;
 
         /** Term in which the command was submitted to the Raft core, 0 if it is not currently submitted. */
         volatile long term;
 
-        PendingRequest(ResponseCallback callback, long receivedNanos, long heldBytes, @Nullable Command command) {
+        PendingRequest(
+                ResponseCallback callback, long receivedNanos, long heldBytes, @Nullable CommandPayload command) {
             this.callback = callback;
             this.receivedNanos = receivedNanos;
             this.heldBytes = heldBytes;
@@ -69,7 +70,11 @@ public final class PendingResponses {
      * any leader.
      */
     public boolean add(
-            long requestId, ResponseCallback callback, long nowNanos, long heldBytes, @Nullable Command command) {
+            long requestId,
+            ResponseCallback callback,
+            long nowNanos,
+            long heldBytes,
+            @Nullable CommandPayload command) {
         if (size.incrementAndGet() > limit || !memory.tryAcquire(heldBytes)) {
             size.decrementAndGet();
             return false;
@@ -120,7 +125,7 @@ public final class PendingResponses {
     }
 
     /** Returns the command if {@link #isProposedIn} is true and it may be proposed again; otherwise null. */
-    public @Nullable Command retryableCommand(long term, long requestId) {
+    public @Nullable CommandPayload retryableCommand(long term, long requestId) {
         var pending = byRequestId.get(requestId);
         return pending != null && pending.term == term ? pending.command : null;
     }
@@ -130,8 +135,8 @@ public final class PendingResponses {
      * an entry of {@code term} is applied and all earlier entries are completed. Terms never decrease along the log, so
      * a command of an earlier term that is still pending can never be committed.
      */
-    public List<Command> takeLostBefore(long term) {
-        var lost = new TreeMap<Long, Command>();
+    public List<CommandPayload> takeLostBefore(long term) {
+        var lost = new TreeMap<Long, CommandPayload>();
         byRequestId.forEach((requestId, pending) -> {
             if (pending.command == null || pending.term == 0 || pending.term >= term) return;
             pending.term = 0;

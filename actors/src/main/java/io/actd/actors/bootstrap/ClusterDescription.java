@@ -1,7 +1,7 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.persistence.identity.Incarnation;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.Member;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

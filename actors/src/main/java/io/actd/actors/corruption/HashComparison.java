@@ -1,6 +1,6 @@
 package io.actd.actors.corruption;
 
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

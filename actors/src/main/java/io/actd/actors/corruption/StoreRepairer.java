@@ -3,7 +3,7 @@ package io.actd.actors.corruption;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.snapshot.SnapshotReceiver;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
@@ -102,9 +102,9 @@ final class StoreRepairer {
     private void propose(AlarmRequest.Builder alarm) {
         var proposals = dependencies.proposals();
         var request = InternalRaftRequest.newBuilder()
-                .setHeader(Command.internalHeader(proposals.nextRequestId()))
+                .setHeader(CommandPayload.internalHeader(proposals.nextRequestId()))
                 .setAlarm(alarm)
                 .build();
-        proposals.propose(Command.of(request), outcome -> {});
+        proposals.propose(CommandPayload.of(request), outcome -> {});
     }
 }

@@ -23,7 +23,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.snapshot.AppliedLog;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.EtcdError;
@@ -155,12 +155,12 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void propose(Command command, ResponseCallback callback) {
+    public void propose(CommandPayload command, ResponseCallback callback) {
         submit(command, callback, new RaftNode.Propose(command), command);
     }
 
     @Override
-    public void proposeInTerm(long term, Command command, ResponseCallback callback) {
+    public void proposeInTerm(long term, CommandPayload command, ResponseCallback callback) {
         submit(command, callback, new RaftNode.ProposeInTerm(term, command), null);
     }
 
@@ -173,7 +173,10 @@ final class MemberFacade implements MemberApi {
      * @param retryable the command if it may be proposed again; null if only this attempt may append it
      */
     private void submit(
-            Command command, ResponseCallback callback, RaftNode.Command proposal, @Nullable Command retryable) {
+            CommandPayload command,
+            ResponseCallback callback,
+            RaftNode.Command proposal,
+            @Nullable CommandPayload retryable) {
         if (closed) {
             callback.complete(Outcome.failure(EtcdError.STOPPED));
             return;

@@ -1,6 +1,6 @@
 package io.actd.actors.lease;
 
-import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.actd.actors.lease;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -103,9 +103,9 @@ final class LeaseProposer {
         log.proposeInTerm(term, command(request), outcome -> lessor.tell(message.apply(outcome)));
     }
 
-    private Command command(InternalRaftRequest.Builder request) {
-        var header = Command.internalHeader(log.nextRequestId());
-        return Command.of(request.setHeader(header)
+    private CommandPayload command(InternalRaftRequest.Builder request) {
+        var header = CommandPayload.internalHeader(log.nextRequestId());
+        return CommandPayload.of(request.setHeader(header)
                 .setUnixMillis(reads.state().proposalMillis())
                 .build());
     }

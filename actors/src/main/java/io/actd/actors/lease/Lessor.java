@@ -5,7 +5,7 @@ import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.state.LeaseChange;
+import io.actd.persistence.state.lease.LeaseChange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import java.util.ArrayDeque;

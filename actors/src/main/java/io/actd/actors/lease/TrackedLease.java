@@ -32,7 +32,7 @@ final class TrackedLease {
         this.grantId = grantId;
     }
 
-    /** See {@link io.actd.persistence.state.LeaseView.LeaseInfo#isImplicit}. */
+    /** See {@link io.actd.persistence.state.lease.LeaseView.LeaseInfo#isImplicit}. */
     boolean isImplicit() {
         return grantId == id;
     }

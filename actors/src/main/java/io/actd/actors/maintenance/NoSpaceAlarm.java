@@ -4,7 +4,7 @@ import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.StatusApi;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -30,18 +30,18 @@ public final class NoSpaceAlarm {
     }
 
     /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
-    public static Command of(StatusApi member, ProposalApi proposals) {
+    public static CommandPayload of(StatusApi member, ProposalApi proposals) {
         return command(AlarmRequest.AlarmAction.ACTIVATE, member.memberId(), proposals);
     }
 
     /** Returns the command that clears the NOSPACE alarm of a member, unless a client has raised it. */
-    static Command clear(long memberId, ProposalApi proposals) {
+    static CommandPayload clear(long memberId, ProposalApi proposals) {
         return command(AlarmRequest.AlarmAction.DEACTIVATE, memberId, proposals);
     }
 
-    private static Command command(AlarmRequest.AlarmAction action, long memberId, ProposalApi proposals) {
-        return Command.of(InternalRaftRequest.newBuilder()
-                .setHeader(Command.internalHeader(proposals.nextRequestId()))
+    private static CommandPayload command(AlarmRequest.AlarmAction action, long memberId, ProposalApi proposals) {
+        return CommandPayload.of(InternalRaftRequest.newBuilder()
+                .setHeader(CommandPayload.internalHeader(proposals.nextRequestId()))
                 .setAlarm(AlarmRequest.newBuilder()
                         .setAction(action)
                         .setMemberID(memberId)

@@ -4,7 +4,8 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import java.io.IOException;
@@ -180,7 +181,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                 .log("the disk is nearly full; raising alarm");
     }
 
-    private void propose(io.actd.persistence.state.Command alarm) {
+    private void propose(CommandPayload alarm) {
         proposing = true;
         var self = getContext().getSelf();
         member.propose(alarm, outcome -> self.tell(AlarmProposed.INSTANCE));

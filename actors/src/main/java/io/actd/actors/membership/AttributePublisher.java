@@ -3,6 +3,7 @@ package io.actd.actors.membership;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -219,9 +220,8 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         }
     }
 
-    private io.actd.persistence.state.Command withId(InternalRaftRequest.Builder request) {
-        return io.actd.persistence.state.Command.of(
-                request.setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
-                        .build());
+    private CommandPayload withId(InternalRaftRequest.Builder request) {
+        return CommandPayload.of(request.setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
+                .build());
     }
 }

@@ -4,7 +4,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.persistence.state.MembershipView;
+import io.actd.persistence.state.cluster.MembershipView;
 import io.actd.protocol.api.Member;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.actd.actors.recovery;
 
-import io.actd.persistence.state.ConfChanges;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalRecovery;

@@ -2,7 +2,7 @@ package io.actd.actors.recovery;
 
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.ConfChanges;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;

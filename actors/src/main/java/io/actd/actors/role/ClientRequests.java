@@ -4,7 +4,7 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Effect;
@@ -128,12 +128,13 @@ final class ClientRequests {
     void onProposalDropped(Effect.ProposalDropped dropped, long term) {
         long self = dependencies.memberId();
         if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
-            var ids = dropped.payloads().stream().map(Command::requestIdOf).toList();
+            var ids =
+                    dropped.payloads().stream().map(CommandPayload::requestIdOf).toList();
             dependencies.peers().transport().send(new PeerMessage.ProposalsRejected(self, dropped.from(), term, ids));
             return;
         }
         for (Payload payload : dropped.payloads()) {
-            if (payload instanceof Command command) {
+            if (payload instanceof CommandPayload command) {
                 onDropped(command, dropped.reason());
             } else if (payload instanceof ConfChangeProposal change) {
                 onDropped(change, dropped.reason());
@@ -144,7 +145,7 @@ final class ClientRequests {
         }
     }
 
-    private void onDropped(Command command, Effect.DropReason reason) {
+    private void onDropped(CommandPayload command, Effect.DropReason reason) {
         switch (reason) {
             case NO_LEADER -> batcher.hold(command);
             case LOG_FULL -> batcher.reject(command, EtcdError.TOO_MANY_REQUESTS);

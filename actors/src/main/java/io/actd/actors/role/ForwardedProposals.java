@@ -3,7 +3,7 @@ package io.actd.actors.role;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage.RepeatedProposal;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.raft.Entry;
 import io.actd.raft.Message.ForwardedProposal;
 import io.actd.raft.Payload;
@@ -40,7 +40,7 @@ final class ForwardedProposals {
             this.sentNanos = sentNanos;
             var payloads = proposal.payloads();
             requestIds = new long[payloads.size()];
-            for (int i = 0; i < requestIds.length; i++) requestIds[i] = Command.requestIdOf(payloads.get(i));
+            for (int i = 0; i < requestIds.length; i++) requestIds[i] = CommandPayload.requestIdOf(payloads.get(i));
         }
     }
 
@@ -67,7 +67,7 @@ final class ForwardedProposals {
      * Handles a batch whose first attempt never left this process. Returns its commands to be proposed again, or none
      * if a resend may have reached the leader.
      */
-    List<Command> reclaim(ForwardedProposal unsent) {
+    List<CommandPayload> reclaim(ForwardedProposal unsent) {
         var ids = new Batch(unsent, 0).requestIds;
         boolean resent = batches.stream()
                 .anyMatch(batch -> batch.resent && batch.term == unsent.term() && batch.requestIds[0] == ids[0]);
@@ -75,8 +75,8 @@ final class ForwardedProposals {
     }
 
     /** Returns all these commands, or none if any of them has completed or was proposed in another term. */
-    private List<Command> commands(long term, long[] requestIds) {
-        var commands = new ArrayList<Command>(requestIds.length);
+    private List<CommandPayload> commands(long term, long[] requestIds) {
+        var commands = new ArrayList<CommandPayload>(requestIds.length);
         for (long id : requestIds) {
             var command = pending.retryableCommand(term, id);
             if (command == null) return List.of();

@@ -4,7 +4,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.persistence.state.MembershipView;
+import io.actd.persistence.state.cluster.MembershipView;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Membership;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.actd.actors.role;
 
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.raft.Message.ForwardedProposal;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,7 +51,7 @@ final class ProposalDeduplicator {
         }
         if (batch.term() < term) return false;
         var member = members.computeIfAbsent(batch.from(), any -> new SenderHistory());
-        long batchId = Command.requestIdOf(batch.payloads().getFirst());
+        long batchId = CommandPayload.requestIdOf(batch.payloads().getFirst());
         return resent ? member.acceptResend(batchId) : member.accept(batchId);
     }
 }

@@ -10,6 +10,7 @@ import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSender;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalWriter;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import java.util.Set;
@@ -32,10 +33,10 @@ public final class RaftNode extends RoleBehavior {
     public sealed interface Command {}
 
     /** Proposes a client's command. Its request waits in {@code PendingResponses}. */
-    public record Propose(io.actd.persistence.state.Command command) implements Command {}
+    public record Propose(CommandPayload command) implements Command {}
 
     /** Proposes a command only if this member is the leader of {@code term}. It is neither held nor forwarded. */
-    public record ProposeInTerm(long term, io.actd.persistence.state.Command command) implements Shared {}
+    public record ProposeInTerm(long term, CommandPayload command) implements Shared {}
 
     /**
      * A linearizable read (thesis §6.4).

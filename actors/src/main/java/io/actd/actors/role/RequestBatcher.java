@@ -2,7 +2,7 @@ package io.actd.actors.role;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.applier.PendingResponses;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Payload;
@@ -26,14 +26,14 @@ final class RequestBatcher {
     /** The last term whose election was requested by the previous leader, 0 if none. */
     private long transferTerm;
     /** Proposals to add to the batch on the next tick. */
-    private final List<Command> deferred = new ArrayList<>();
+    private final List<CommandPayload> deferred = new ArrayList<>();
 
     RequestBatcher(PendingResponses pending, MemberMetrics metrics) {
         this.pending = pending;
         this.metrics = metrics;
     }
 
-    void add(Command command) {
+    void add(CommandPayload command) {
         proposals.add(command);
     }
 
@@ -42,7 +42,7 @@ final class RequestBatcher {
     }
 
     /** Holds a proposal until a leader is known (spec LM-1). */
-    void hold(Command command) {
+    void hold(CommandPayload command) {
         pending.setProposalTerm(command.requestId(), 0);
         if (proposals.size() < MAX_HELD) proposals.add(command);
         else reject(command, EtcdError.TOO_MANY_REQUESTS);
@@ -52,7 +52,7 @@ final class RequestBatcher {
      * Requeues a proposal that is in no log and not in flight to a leader. It waits for the next {@link #tick}, because
      * immediate retries against a full send queue would keep this actor spinning.
      */
-    void defer(Command command) {
+    void defer(CommandPayload command) {
         pending.setProposalTerm(command.requestId(), 0);
         deferred.add(command);
     }
@@ -73,7 +73,7 @@ final class RequestBatcher {
         transferTerm = Math.max(transferTerm, term);
     }
 
-    void reject(Command command, EtcdError error) {
+    void reject(CommandPayload command, EtcdError error) {
         metrics.proposalFailed();
         pending.complete(command.requestId(), Outcome.failure(error));
     }
@@ -82,7 +82,7 @@ final class RequestBatcher {
     List<Payload> takeProposals(long term) {
         var taken = proposals;
         for (var payload : taken) {
-            if (payload instanceof Command command) pending.setProposalTerm(command.requestId(), term);
+            if (payload instanceof CommandPayload command) pending.setProposalTerm(command.requestId(), term);
         }
         proposals = new ArrayList<>(taken.size());
         return taken;
@@ -114,7 +114,7 @@ final class RequestBatcher {
     int expireProposals(long cutoffNanos, EtcdError error) {
         int before = proposals.size();
         proposals.removeIf(payload ->
-                payload instanceof Command command && pending.expire(command.requestId(), cutoffNanos, error));
+                payload instanceof CommandPayload command && pending.expire(command.requestId(), cutoffNanos, error));
         return before - proposals.size();
     }
 

@@ -1,6 +1,6 @@
 package io.actd.actors.role;
 
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.raft.Entry;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ final class UnappliedLeaseChanges {
     void onAppended(List<Entry> entries, long appliedIndex) {
         while (!indices.isEmpty() && indices.firstEntry().getValue() <= appliedIndex) indices.pollFirstEntry();
         for (var entry : entries) {
-            long leaseId = entry.type() == Entry.Type.NORMAL ? Command.leaseIdOf(entry.payload()) : 0;
+            long leaseId = entry.type() == Entry.Type.NORMAL ? CommandPayload.leaseIdOf(entry.payload()) : 0;
             if (leaseId != 0) indices.putLast(leaseId, entry.index());
         }
     }

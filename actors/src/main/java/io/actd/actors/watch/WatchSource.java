@@ -3,7 +3,7 @@ package io.actd.actors.watch;
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.state.ResponseHeaders;
+import io.actd.persistence.range.ResponseHeaders;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -20,9 +20,9 @@ class PendingResponsesTest {
     private final MemoryBudgets memory = MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.PROPOSALS, 1000);
     private final PendingResponses pending = new PendingResponses(5, memory);
 
-    private Command proposed(long requestId, long term) {
-        var command =
-                Command.of(InternalRaftRequest.newBuilder().setID(requestId).build());
+    private CommandPayload proposed(long requestId, long term) {
+        var command = CommandPayload.of(
+                InternalRaftRequest.newBuilder().setID(requestId).build());
         assertTrue(pending.add(requestId, outcome -> {}, 0, 1, command));
         pending.setProposalTerm(requestId, term);
         return command;

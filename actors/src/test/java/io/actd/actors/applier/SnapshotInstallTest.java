@@ -23,9 +23,11 @@ import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.snapshot.SnapshotEncoder;
 import io.actd.persistence.snapshot.StoreDirectories;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
@@ -111,8 +113,8 @@ class SnapshotInstallTest {
             var put = PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("k" + log.size() % 30))
                     .setValue(ByteString.copyFromUtf8("v" + log.size()));
-            var command =
-                    Command.of(InternalRaftRequest.newBuilder().setPut(put).build());
+            var command = CommandPayload.of(
+                    InternalRaftRequest.newBuilder().setPut(put).build());
             log.add(new Entry(1, log.size() + 1, Entry.Type.NORMAL, command));
             leader.apply(log.getLast());
         }
@@ -154,7 +156,7 @@ class SnapshotInstallTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFromUtf8("l"))
                 .build();
-        var ok = assertInstanceOf(Outcome.Success.class, state.reader().range(all));
+        var ok = assertInstanceOf(Outcome.Success.class, Operations.read(state, new Range(all)));
         return assertInstanceOf(RangeResponse.class, ok.response());
     }
 

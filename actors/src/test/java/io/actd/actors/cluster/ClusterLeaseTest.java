@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;

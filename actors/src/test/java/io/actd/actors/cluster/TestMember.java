@@ -34,7 +34,9 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
@@ -215,7 +217,7 @@ final class TestMember {
         var request = InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()));
         content.accept(request);
-        return ask(callback -> api().propose(Command.of(request.build()), callback));
+        return ask(callback -> api().propose(CommandPayload.of(request.build()), callback));
     }
 
     CompletableFuture<Outcome> put(String key, String value) {
@@ -254,11 +256,11 @@ final class TestMember {
     }
 
     private Outcome range(String key) {
-        return api().state()
-                .reader()
-                .range(RangeRequest.newBuilder()
+        return Operations.read(
+                api().state(),
+                new Range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
-                        .build());
+                        .build()));
     }
 
     private static String value(RangeResponse response) {
@@ -276,7 +278,7 @@ final class TestMember {
                 .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()))
                 .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease))
                 .build();
-        return ask(callback -> api().proposeInTerm(term, Command.of(request), callback));
+        return ask(callback -> api().proposeInTerm(term, CommandPayload.of(request), callback));
     }
 
     CompletableFuture<Outcome> keepAliveLater(long lease) {

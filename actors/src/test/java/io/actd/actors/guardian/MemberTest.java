@@ -21,7 +21,10 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.Operations;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -114,7 +117,7 @@ class MemberTest {
     private static CompletableFuture<Outcome> propose(MemberApi api, InternalRaftRequest.Builder request) {
         var result = new CompletableFuture<Outcome>();
         request.setHeader(RequestHeader.newBuilder().setID(api.nextRequestId()));
-        api.propose(io.actd.persistence.state.Command.of(request.build()), result::complete);
+        api.propose(CommandPayload.of(request.build()), result::complete);
         return result;
     }
 
@@ -161,11 +164,11 @@ class MemberTest {
         api.linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                result.complete(api.state()
-                        .reader()
-                        .range(RangeRequest.newBuilder()
+                result.complete(Operations.read(
+                        api.state(),
+                        new Range(RangeRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))
-                                .build()));
+                                .build())));
             }
 
             @Override

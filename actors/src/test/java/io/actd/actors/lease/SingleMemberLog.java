@@ -17,10 +17,10 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.snapshot.AppliedLog;
-import io.actd.persistence.state.Command;
-import io.actd.persistence.state.ConfChanges;
-import io.actd.persistence.state.LeaseChange;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.cluster.ConfChanges;
+import io.actd.persistence.state.lease.LeaseChange;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -173,8 +173,9 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     /** Proposes a request like a client of this member, and waits for the outcome. */
     public synchronized Outcome run(InternalRaftRequest.Builder request) {
-        return apply(Command.of(request.setHeader(RequestHeader.newBuilder().setID(nextRequestId()))
-                .build()));
+        return apply(
+                CommandPayload.of(request.setHeader(RequestHeader.newBuilder().setID(nextRequestId()))
+                        .build()));
     }
 
     void limitResponses(long bytes) {
@@ -209,7 +210,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         state.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
     }
 
-    private synchronized Outcome apply(Command command) {
+    private synchronized Outcome apply(CommandPayload command) {
         var applied = state.apply(new Entry(1, ++index, Entry.Type.NORMAL, command));
         if (!applied.leaseChanges().isEmpty()) onChanges.accept(applied.leaseChanges());
         var outcome = applied.outcome();
@@ -228,7 +229,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public synchronized void propose(Command command, ResponseCallback callback) {
+    public synchronized void propose(CommandPayload command, ResponseCallback callback) {
         proposed.add(command.request());
         if (proposalError != null) callback.complete(Outcome.failure(proposalError));
         else if (holdProposals) heldProposals.add(() -> callback.complete(apply(command)));
@@ -236,7 +237,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public synchronized void proposeInTerm(long term, Command command, ResponseCallback callback) {
+    public synchronized void proposeInTerm(long term, CommandPayload command, ResponseCallback callback) {
         if (status.isLeader() && status.term() == term) propose(command, callback);
         else callback.complete(Outcome.failure(EtcdError.LEADER_CHANGED));
     }

@@ -6,7 +6,7 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.peer.PeerMessage.RepeatedProposal;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -32,7 +32,7 @@ class ForwardedProposalsTest {
     private ForwardedProposal send(long atMillis, long... requestIds) {
         List<Payload> commands = Arrays.stream(requestIds)
                 .<Payload>mapToObj(id -> {
-                    var command = Command.of(InternalRaftRequest.newBuilder()
+                    var command = CommandPayload.of(InternalRaftRequest.newBuilder()
                             .setHeader(RequestHeader.newBuilder().setID(id))
                             .build());
                     pending.add(id, outcome -> {}, 0, 1, command);

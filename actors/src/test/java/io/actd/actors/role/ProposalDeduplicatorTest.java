@@ -3,7 +3,7 @@ package io.actd.actors.role;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.raft.Entry;
@@ -22,7 +22,7 @@ class ProposalDeduplicatorTest {
                 .setHeader(RequestHeader.newBuilder().setID(requestId))
                 .build();
         return deduplicator.accept(
-                new ForwardedProposal(from, 1, term, Entry.Type.NORMAL, List.of(Command.of(request))), resent);
+                new ForwardedProposal(from, 1, term, Entry.Type.NORMAL, List.of(CommandPayload.of(request))), resent);
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -25,9 +25,9 @@ class RequestBatcherTest {
     private final Map<Long, Outcome> responses = new HashMap<>();
     private final List<EtcdError> readErrors = new ArrayList<>();
 
-    private Command command(long id, long receivedNanos) {
+    private CommandPayload command(long id, long receivedNanos) {
         assertTrue(pending.add(id, outcome -> responses.put(id, outcome), receivedNanos, 1));
-        return Command.of(InternalRaftRequest.newBuilder()
+        return CommandPayload.of(InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(id))
                 .build());
     }

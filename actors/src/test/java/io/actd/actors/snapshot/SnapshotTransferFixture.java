@@ -18,7 +18,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.snapshot.StoreDirectories;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
@@ -229,7 +229,8 @@ final class SnapshotTransferFixture implements AutoCloseable {
         var put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("key-" + nextKey++ % 50))
                 .setValue(ByteString.copyFromUtf8("value ".repeat((int) (nextKey % 13)) + nextKey));
-        var command = Command.of(InternalRaftRequest.newBuilder().setPut(put).build());
+        var command =
+                CommandPayload.of(InternalRaftRequest.newBuilder().setPut(put).build());
         var entry = new Entry(1, state.appliedIndex() + 1, Entry.Type.NORMAL, command);
         state.apply(entry);
         log.add(entry);

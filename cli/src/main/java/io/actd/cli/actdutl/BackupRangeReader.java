@@ -6,7 +6,7 @@ import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RevisionRecords;
-import io.actd.persistence.state.RangeScan;
+import io.actd.persistence.range.RangeScan;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;

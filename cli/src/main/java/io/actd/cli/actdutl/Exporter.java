@@ -6,9 +6,9 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.snapshot.BoltSnapshot;
-import io.actd.persistence.state.Command;
-import io.actd.persistence.state.ConfChanges;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
@@ -82,7 +82,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
     static @Nullable String actdFeature(Entry entry, boolean hasQuotas) {
         if (entry.type() == Entry.Type.CONF_CHANGE)
             return ConfChanges.isReplacement(entry.payload().bytes()) ? "replaces a member whose disk was lost" : null;
-        var command = Command.decode(entry.payload());
+        var command = CommandPayload.decode(entry.payload());
         for (var field : command.toBuilder()
                 .clearUnixMillis()
                 .clearLeaseGrantIds()

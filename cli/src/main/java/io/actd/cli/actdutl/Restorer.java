@@ -6,7 +6,7 @@ import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.state.ConsistentIndexReader;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.raft.HardState;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
 import io.actd.persistence.bbolt.BoltFile;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What an export does with the state and the commands that only actd has. */
 class ExporterTest {
     private static String refusal(InternalRaftRequest.Builder command, boolean hasQuotas) {
-        return Exporter.actdFeature(new Entry(1, 1, Entry.Type.NORMAL, Command.of(command.build())), hasQuotas);
+        return Exporter.actdFeature(new Entry(1, 1, Entry.Type.NORMAL, CommandPayload.of(command.build())), hasQuotas);
     }
 
     private static InternalRaftRequest.Builder put() {

@@ -3,14 +3,13 @@ package io.actd.grpc.audit;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import io.actd.grpc.auth.AccessControl;
-import io.actd.grpc.call.Auditor;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.Auditor;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.persistence.operation.Operation.AuditKind;
 import io.actd.protocol.api.ResponseHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -25,16 +24,14 @@ public final class AuditLog implements Auditor {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-    /** What all records of one method share; {@code kind} is null if the method is never recorded. */
+    /** What all records of one method share. */
     private record MethodInfo(
-            AuditConfig.@Nullable Kind kind,
             String name,
             AuditedFields auditedFields,
             @Nullable FieldDescriptor header) {
         static MethodInfo of(MethodDescriptor method) {
             var name = "/" + method.getService().getFullName() + "/" + method.getName();
             return new MethodInfo(
-                    AuditConfig.Kind.of(method),
                     name,
                     AuditedFields.of(method.getInputType()),
                     method.getOutputType().findFieldByName("header"));
@@ -43,16 +40,13 @@ public final class AuditLog implements Auditor {
 
     private final AuditConfig config;
     private final KeyFilter keys;
-    private final AccessControl access;
+
     private final Map<MethodDescriptor, MethodInfo> methodInfos = new ConcurrentHashMap<>();
 
-    /**
-     * @param access resolves the user name of a caller
-     */
-    public AuditLog(AuditConfig config, AccessControl access) {
+    /** Creates the log of one member. */
+    public AuditLog(AuditConfig config) {
         this.config = config;
         this.keys = new KeyFilter(config.prefixes());
-        this.access = access;
     }
 
     @Override
@@ -61,15 +55,14 @@ public final class AuditLog implements Auditor {
     }
 
     @Override
-    public @Nullable Entry begin(MethodDescriptor method, Message request, Caller caller) {
-        var methodInfo = methodInfos.get(method);
-        if (methodInfo == null) {
-            methodInfo = MethodInfo.of(method);
-            methodInfos.put(method, methodInfo);
-        }
-        if (methodInfo.kind == null || !config.kinds().contains(methodInfo.kind)) return null;
-        // Resolve the user now, because the token may expire before the call completes.
-        return new PendingEntry(methodInfo, request, caller, access.userName(caller), System.nanoTime());
+    public boolean records(AuditKind kind) {
+        return config.kinds().contains(kind);
+    }
+
+    @Override
+    public Entry begin(MethodDescriptor method, Message request, Caller caller, @Nullable String user) {
+        return new PendingEntry(
+                methodInfos.computeIfAbsent(method, MethodInfo::of), request, caller, user, System.nanoTime());
     }
 
     private final class PendingEntry implements Entry {
@@ -118,12 +111,10 @@ public final class AuditLog implements Auditor {
         }
 
         private String address() {
-            var host = caller.address()
-                    .getAddress()
-                    .map(InetAddress::getHostAddress)
-                    .orElse("");
-            return (host.contains(":") ? "[" + host + "]" : host) + ":"
-                    + caller.address().getPort();
+            var address = caller.origin().address();
+            if (address == null) return ":0";
+            var host = address.getAddress().getHostAddress();
+            return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
         }
 
         private long revision(@Nullable Message response) {

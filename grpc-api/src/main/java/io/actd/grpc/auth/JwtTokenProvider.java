@@ -2,8 +2,10 @@ package io.actd.grpc.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.actd.persistence.state.AuthInfo;
-import io.actd.persistence.state.UserDigest;
+import io.actd.actors.request.JwtClaims;
+import io.actd.actors.request.TokenProvider;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.auth.UserDigest;
 import io.jsonwebtoken.Claims;
 import io.jsonwebtoken.JwtException;
 import io.jsonwebtoken.JwtParser;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Issues and verifies JSON Web Tokens. A token carries its {@link JwtClaims} and expiry time, so members need not
  * store it (spec A-23). Any process with the public key can verify it. Thread-safe.
  */
-public final class JwtTokenProvider implements TokenProvider {
+public final class JwtTokenProvider implements TokenProvider.Jwt {
     private static final String USER = "username";
     private static final String REVISION = "revision";
     private static final String PASSWORD_DIGEST = "password_digest";
@@ -69,16 +71,12 @@ public final class JwtTokenProvider implements TokenProvider {
         }
     }
 
-    /** False if there is only a verification key. */
+    @Override
     public boolean canIssue() {
         return signingKey != null;
     }
 
-    /**
-     * Returns a signed token with these claims.
-     *
-     * @throws IllegalStateException unless {@link #canIssue}
-     */
+    @Override
     public String issue(JwtClaims claims) {
         if (signingKey == null) throw new IllegalStateException("no key to sign with");
         return sign(claims, signingKey);
@@ -96,7 +94,7 @@ public final class JwtTokenProvider implements TokenProvider {
                 .compact();
     }
 
-    /** Returns the claims of the token, or null if the token is invalid or has expired. */
+    @Override
     public @Nullable JwtClaims verify(String token) {
         var verified = cache.getIfPresent(token);
         if (verified == null) {

@@ -1,13 +1,18 @@
 package io.actd.grpc.auth;
 
-import io.actd.grpc.call.UnaryCall;
+import io.actd.actors.request.Passwords;
+import io.actd.actors.request.RpcException;
 import io.actd.protocol.EtcdError;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
@@ -15,13 +20,12 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
  * Hashes passwords with bcrypt. One hash takes tens of milliseconds of CPU time, so hashing has a small thread pool of
  * its own: a flood of logins delays only logins, and is rejected when the queue is full.
  */
-public final class PasswordHasher {
-    /** bcrypt would silently truncate longer passwords. */
-    private static final int MAX_PASSWORD_BYTES = 72;
+public final class PasswordHasher implements Passwords {
 
     private static final int QUEUE_CAPACITY = 128;
 
     private static final int SALT_BYTES = 16;
+    private static final int TOKEN_LETTERS = 16;
 
     private final SecureRandom random = new SecureRandom();
     private final int cost;
@@ -42,36 +46,33 @@ public final class PasswordHasher {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Runs a hashing task on the pool. Rejects the call if the queue is full, and fails it if the task throws. */
-    public void run(UnaryCall call, Runnable task) {
+    private <T> CompletionStage<T> run(Supplier<T> task) {
         try {
-            executor.execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    call.fail(e);
-                }
-            });
+            return CompletableFuture.supplyAsync(task, executor);
         } catch (RejectedExecutionException full) {
-            call.reject(EtcdError.TOO_MANY_REQUESTS);
+            return CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS));
         }
     }
 
-    /** Whether the password exceeds bcrypt's limit of 72 bytes in UTF-8. */
-    public static boolean isTooLong(String password) {
-        return password.getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES;
-    }
-
-    /** Returns the hash in bcrypt's format, {@code $2a$10$…}. Slow: call it from a task of {@link #run}. */
-    public String hash(String password) {
+    @Override
+    public CompletionStage<String> hash(String password) {
         var salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
-        return Bcrypt.hash(password.getBytes(StandardCharsets.UTF_8), salt, cost);
+        return run(() -> Bcrypt.hash(password.getBytes(StandardCharsets.UTF_8), salt, cost));
     }
 
-    /** Whether the password has this hash; false if {@code hash} is not a bcrypt hash. As slow as {@link #hash}. */
-    public static boolean matches(String password, String hash) {
-        return Bcrypt.matches(password.getBytes(StandardCharsets.UTF_8), hash);
+    @Override
+    public CompletionStage<Boolean> matches(String password, String hash) {
+        return run(() -> Bcrypt.matches(password.getBytes(StandardCharsets.UTF_8), hash));
+    }
+
+    @Override
+    public String newToken() {
+        return random.ints('A', 'z' + 1)
+                .filter(Character::isLetter)
+                .limit(TOKEN_LETTERS)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.actd.grpc.call;
 
+import io.actd.actors.request.Caller;
+import io.actd.grpc.auth.CommonName;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.RemoteAddresses;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -69,18 +71,24 @@ public final class Metadata {
                 : request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
                         .orElse(null);
+        var address = request.getAttribute(AttributeKeys.remoteAddress)
+                .flatMap(remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())));
+        var origin = new Caller.Origin(
+                address.orElse(null),
+                request.getAttribute(Exchanges.MEMORY).orElse(null),
+                request.getAttribute(Exchanges.LIFETIME)
+                        .map(Exchanges.Lifetime::cancelled)
+                        .orElse(null));
+        if (credential != null && credential.startsWith(BEARER))
+            credential = credential.substring(BEARER.length()); // spec A-18
         return new Caller(
-                request.getAttribute(AttributeKeys.remoteAddress).orElse(RemoteAddresses.UNKNOWN),
-                credential != null && credential.startsWith(BEARER)
-                        ? credential.substring(BEARER.length())
-                        : credential, // spec A-18
-                tls,
+                origin,
+                new Caller.Credentials.Presented(credential, () -> tls == null ? null : CommonName.of(tls)),
                 "true".equals(leader),
                 version,
                 traceParent,
                 requestId,
                 deadlineNanos,
-                request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null),
                 put);
     }
 

@@ -1,8 +1,9 @@
 package io.actd.grpc.config;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.request.AuthConfig;
 import io.actd.grpc.audit.AuditConfig;
-import io.actd.grpc.auth.AuthConfig;
+import io.actd.persistence.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -49,29 +50,6 @@ public record ApiConfig(
         /** Returns the enabled features. With a switch as the predicate, the compiler checks that each one is decided. */
         public static Set<ApiFeature> select(Predicate<ApiFeature> isEnabled) {
             return Stream.of(values()).filter(isEnabled).collect(Collectors.toSet());
-        }
-    }
-
-    /**
-     * Limits on what clients write (spec requests.md).
-     *
-     * @param maxRequestBytes the largest encoded Raft request
-     * @param maxTxnOps the limit of spec TX-2
-     * @param quotaBytes the effective space quota, as Status reports it; 0 or less for none
-     */
-    public record RequestLimits(int maxRequestBytes, int maxTxnOps, long quotaBytes) {
-        /** How much a gRPC message may exceed {@code maxRequestBytes}. */
-        private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
-
-        /** Throws {@link IllegalArgumentException} unless both maximums are positive. */
-        public RequestLimits {
-            if (maxRequestBytes <= 0) throw new IllegalArgumentException("maxRequestBytes " + maxRequestBytes);
-            if (maxTxnOps <= 0) throw new IllegalArgumentException("maxTxnOps " + maxTxnOps);
-        }
-
-        /** Returns the size of the largest message that is accepted from a client. */
-        public int maxReceiveBytes() {
-            return maxRequestBytes + GRPC_OVERHEAD_BYTES;
         }
     }
 

@@ -1,80 +1,53 @@
 package io.actd.grpc.gateway;
 
-import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
-import io.actd.grpc.call.CallPipeline;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.MethodTable;
-import io.actd.grpc.call.ResponseSource;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.RpcMethod;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
-/** The JSON gateway: decodes requests, passes them to the {@link CallPipeline}, and encodes the responses. */
+/** The JSON gateway: decodes requests, passes them to the {@link io.actd.actors.request.RequestProcessor}, and encodes the responses. */
 public final class Gateway {
     private static final GrpcStatus NOT_FOUND = new GrpcStatus(GrpcStatus.NOT_FOUND, "Not Found");
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");
 
-    private final Map<String, RpcMethod> routes = new HashMap<>();
-    private final CallPipeline pipeline;
+    private final RequestProcessor processor;
     private final Materializer materializer;
-    private final MemoryBudgets memory;
+
     private final RequestBodyReader bodies;
     private final JsonStreams streams;
 
-    /**
-     * @param maxBytes the largest accepted message, measured in its protobuf encoding
-     * @param memory the budgets for requests and responses
-     * @param requestTimeout how long a request may take to arrive completely
-     */
-    public Gateway(
-            MethodTable methods,
-            CallPipeline pipeline,
-            int maxBytes,
-            ActorSystem<?> system,
-            MemoryBudgets memory,
-            Duration requestTimeout) {
-        Routes.BY_PATH.forEach((path, name) -> {
-            var names = name.split("/");
-            var service = Objects.requireNonNull(methods.service(names[0]), name);
-            routes.put(path, Objects.requireNonNull(service.get(names[1]), name));
-        });
-        this.pipeline = pipeline;
-        this.materializer = SystemMaterializer.get(system).materializer();
-        this.memory = memory;
-        this.bodies = new RequestBodyReader(maxBytes, memory, requestTimeout, materializer);
-        this.streams = new JsonStreams(pipeline, bodies);
+    /** @param requestTimeout how long a request may take to arrive completely */
+    public Gateway(RequestProcessor processor, Materializer materializer, Duration requestTimeout) {
+        this.processor = processor;
+        this.materializer = materializer;
+        this.bodies = new RequestBodyReader(
+                processor.settings().limits().maxReceiveBytes(), processor.memory(), requestTimeout, materializer);
+        this.streams = new JsonStreams(processor, bodies);
     }
 
     /** The OpenAPI document of the methods served here. */
     public byte[] openApi(String version) {
-        var methods = new LinkedHashMap<String, MethodDescriptor>();
-        for (var path : Routes.BY_PATH.keySet()) {
-            methods.put(path, Objects.requireNonNull(routes.get(path)).descriptor());
-        }
-        return OpenApi.of(version, methods);
+        return OpenApi.of(version, Maps.transformValues(Routes.BY_PATH, RpcMethod::descriptor));
     }
 
     /**
@@ -84,7 +57,7 @@ public final class Gateway {
      */
     public CompletionStage<HttpResponse> handle(HttpRequest request, String path) {
         try {
-            var method = routes.get(path);
+            var method = Routes.BY_PATH.get(path);
             if (method == null) throw new RpcException(NOT_FOUND);
             var socket = request.getAttribute(AttributeKeys.webSocketUpgrade);
             if (socket.isPresent()) {
@@ -94,10 +67,9 @@ public final class Gateway {
             }
             if (!isPost(request)) throw new RpcException(WRONG_METHOD);
             var headers = JsonHeaders.of(request, new Metadata());
-            return switch (method) {
-                case RpcMethod.Unary<?> unary -> unary(unary, request, headers);
-                case RpcMethod.Streaming<?> streaming -> streams.serve(streaming, request, headers);
-            };
+            return method.descriptor().isServerStreaming()
+                    ? streams.serve(method, request, headers)
+                    : unary(method, request, headers);
         } catch (RpcException failure) {
             request.discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(JsonResponses.failed(failure.status(), false));
@@ -117,44 +89,39 @@ public final class Gateway {
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
-            RpcMethod.Unary<Q> method, HttpRequest request, JsonHeaders headers) {
-        var writer = new JsonResponseWriter(
-                headers.trailers(),
-                headers.caller().memory(MemoryBudgets.Budget.REPLIES, memory),
-                (response, to) -> sendStreamed(request, response, to));
-        bodies.readFully(request, headers.caller()).whenComplete((body, failure) -> {
-            if (failure == null) serve(method, body, headers.caller(), writer);
-            else writer.fail(RpcException.of(failure).status());
-        });
-        return writer;
+            RpcMethod<Q> method, HttpRequest request, JsonHeaders headers) {
+        var caller = headers.caller();
+        return bodies.readFully(request, caller)
+                .thenCompose(json -> withDeadline(
+                        processor.serve(
+                                method, bodies.message(json, method.parser()), caller, body -> encode(body, headers)),
+                        caller))
+                .exceptionally(
+                        failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
     }
 
-    private <Q extends Message> void serve(
-            RpcMethod.Unary<Q> method, ByteString body, Caller caller, JsonResponseWriter writer) {
-        try {
-            var call = pipeline.serve(method, bodies.message(body, method.parser()), caller, writer);
-            if (caller.deadlineNanos() == 0 || writer.isDone()) return;
-            var timer = materializer.scheduleOnce(
-                    DurationConverters.toScala(caller.remainingTime()), () -> call.abort(EtcdError.DEADLINE_EXCEEDED));
-            writer.whenComplete((response, none) -> timer.cancel());
-        } catch (RuntimeException | StackOverflowError e) {
-            writer.fail(RpcException.of(e).status());
-        }
+    private static HttpResponse encode(ResponseBody body, JsonHeaders headers) {
+        if (body.isStreamed()) return Exchanges.owning(body, JsonResponses.ok(body.chunks(JsonLines.INSTANCE)));
+        var json = JsonWriter.message(body.message());
+        // A response with trailers is chunked, and its connection would not take over its memory.
+        return Exchanges.owning(
+                body, JsonResponses.ok(json, headers.trailers() && json.length <= ResponseBody.CHUNK_BYTES));
     }
 
-    private void sendStreamed(HttpRequest request, ResponseSource response, JsonResponseWriter writer) {
-        var json = response.source(JsonTranscoder::inParts);
-        streams.begin(json, request).whenComplete((started, failure) -> {
-            if (failure != null) writer.fail(RpcException.of(failure).status());
-            else writer.complete(JsonResponses.ok(Source.from(started.first()).concat(started.second())));
-        });
+    /** Unlike a gRPC client, an HTTP client does not enforce the deadline that it sends. */
+    private CompletionStage<HttpResponse> withDeadline(CompletableFuture<HttpResponse> response, Caller caller) {
+        if (caller.deadlineNanos() == 0 || response.isDone()) return response;
+        var remaining = Duration.ofNanos(Math.max(0, caller.deadlineNanos() - System.nanoTime()));
+        var timer = materializer.scheduleOnce(
+                DurationConverters.toScala(remaining),
+                () -> response.completeExceptionally(new RpcException(EtcdError.DEADLINE_EXCEEDED)));
+        return response.whenComplete((sent, failure) -> timer.cancel());
     }
 
     /** A WebSocket serves only streams: the response to a unary call would come after its client has gone. */
-    private Source<TextMessage, ?> serveWebSocket(RpcMethod method, Source<ByteString, ?> frames, Caller caller) {
-        return switch (method) {
-            case RpcMethod.Unary<?> unary -> Source.never();
-            case RpcMethod.Streaming<?> streaming -> streams.serveWebSocket(streaming, frames, caller);
-        };
+    private Source<TextMessage, ?> serveWebSocket(RpcMethod<?> method, Source<ByteString, ?> frames, Caller caller) {
+        return method.descriptor().isServerStreaming()
+                ? streams.serveWebSocket(method, frames, caller)
+                : Source.never();
     }
 }

@@ -1,9 +1,9 @@
 package io.actd.grpc.gateway;
 
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.RpcException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;

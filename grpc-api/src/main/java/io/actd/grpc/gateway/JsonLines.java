@@ -1,14 +1,16 @@
 package io.actd.grpc.gateway;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import io.actd.grpc.call.StreamEncoding;
+import io.actd.actors.request.ResponseFormat;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /** One line of JSON for each message (spec wire.md §8.3). A line is the same whether it is encoded at once or in parts. */
-enum JsonLines implements StreamEncoding {
+enum JsonLines implements ResponseFormat {
     INSTANCE;
 
     private static final String LINE_END = "}}\n";
@@ -43,5 +45,10 @@ enum JsonLines implements StreamEncoding {
     @Override
     public ByteString end() {
         return ByteString.fromString("]" + LINE_END);
+    }
+
+    @Override
+    public UnaryOperator<byte[]> transcoder(Descriptor type, int sizeBytes) {
+        return JsonTranscoder.inParts(type, sizeBytes);
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.grpc.gateway;
 
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;

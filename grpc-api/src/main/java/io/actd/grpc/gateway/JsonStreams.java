@@ -1,30 +1,25 @@
 package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.call.CallPipeline;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.RpcMethod;
-import io.actd.grpc.call.StreamMessage;
-import java.util.List;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.grpc.call.Exchanges;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.pf.PFBuilder;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Serves streaming calls, with one line of JSON for each response (spec wire.md §8.3). */
-record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
+record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
     <Q extends Message> CompletionStage<HttpResponse> serve(
-            RpcMethod.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
+            RpcMethod<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
             // HTTP/1 clients read no response before they have sent their whole request.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
@@ -40,9 +35,9 @@ record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> lines(
-            RpcMethod.Streaming<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
+            RpcMethod<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
         var lines = method.encode(results(method, messages, headers.caller()), JsonLines.INSTANCE);
-        return begin(lines, request).handle((started, failure) -> {
+        return Exchanges.begin(lines, request, bodies.materializer()).handle((started, failure) -> {
             if (failure != null)
                 return JsonResponses.failedStream(RpcException.of(failure).status());
             if (started.first().isEmpty()) return JsonResponses.emptyStream();
@@ -50,10 +45,10 @@ record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
         });
     }
 
-    private <Q extends Message> Source<StreamMessage, NotUsed> results(
-            RpcMethod.Streaming<Q> method, Source<Q, NotUsed> messages, Caller caller) {
+    private <Q extends Message> Source<ResponseBody, NotUsed> results(
+            RpcMethod<Q> method, Source<Q, NotUsed> messages, Caller caller) {
         try {
-            return pipeline.serve(method, messages, caller);
+            return processor.serve(method, messages, caller);
         } catch (RpcException failure) {
             return Source.failed(failure);
         }
@@ -71,37 +66,24 @@ record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
                 JsonWriter.error(RpcException.of(failure).status()));
     }
 
-    /**
-     * Returns the first element, if there is one, and the rest. The HTTP status is known only with the first element.
-     * If the client disconnects before it, the stream is cancelled here; afterwards the connection cancels it.
-     */
-    CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
-            Source<ByteString, NotUsed> input, HttpRequest request) {
-        var running = input.viaMat(KillSwitches.single(), Keep.right())
-                .prefixAndTail(1)
-                .toMat(Sink.head(), Keep.both())
-                .run(bodies.materializer());
-        request.getAttribute(PendingResponse.CLOSED).ifPresent(closed -> closed.thenRun(running.first()::shutdown));
-        return running.second();
-    }
-
     /** The responses for a WebSocket, one text message each. */
     <Q extends Message> Source<TextMessage, NotUsed> serveWebSocket(
-            RpcMethod.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
+            RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
         var messages = bodies.messages(frames, method.parser(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
         return results(method, wanted, caller)
-                .map(JsonStreams::text)
+                .map(response -> text(method, response))
                 .recover(new PFBuilder<Throwable, TextMessage>()
                         .matchAny(failure -> TextMessage.create(text(error(failure))))
                         .build());
     }
 
-    private static TextMessage text(StreamMessage response) {
+    private static TextMessage text(RpcMethod<?> method, ResponseBody response) {
         // Only watch responses with events come in parts. They are ASCII, so no part ends within a character.
-        return response instanceof StreamMessage.Whole whole
-                ? TextMessage.create(text(JsonLines.INSTANCE.message(whole.message())))
-                : TextMessage.create(response.encode(JsonLines.INSTANCE).map(JsonStreams::text));
+        return !response.isStreamed()
+                        && (!method.hasLargeMessages() || response.sizeBytes() <= ResponseBody.CHUNK_BYTES)
+                ? TextMessage.create(text(JsonLines.INSTANCE.message(response.message())))
+                : TextMessage.create(response.chunks(JsonLines.INSTANCE).map(JsonStreams::text));
     }
 
     private static String text(ByteString line) {

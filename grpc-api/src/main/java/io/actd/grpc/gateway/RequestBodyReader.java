@@ -2,9 +2,9 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;

@@ -1,12 +1,16 @@
 package io.actd.grpc.gateway;
 
+import com.google.common.base.CaseFormat;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** The method for each path (spec wire.md §1). All are called with POST. */
 final class Routes {
-    /** Maps {@code /v3/kv/range} to {@code etcdserverpb.KV/Range} and so on, ordered by service. */
-    static final Map<String, String> BY_PATH = new LinkedHashMap<>();
+    /** The methods by path, such as {@code /v3/kv/range}, ordered by service. */
+    static final Map<String, RpcMethod<?>> BY_PATH = new LinkedHashMap<>();
 
     static {
         add("etcdserverpb.KV", "kv", "Range range, Put put, DeleteRange deleterange, Txn txn, Compact compaction");
@@ -37,7 +41,12 @@ final class Routes {
         add(
                 "actdpb.Extension",
                 "actd",
-                "Usage usage, QuotaSet quota/set, QuotaList quota/list, RevisionAt revision-at, Changes changes, Undo undo, Search search, LeaseList leases, ClusterStatus status, ReadLog log");
+                "QuotaSet quota/set, QuotaList quota/list, LeaseList leases, ClusterStatus status, ReadLog log");
+        // Any other extension, such as RevisionAt, is at /v3/actd/revision-at.
+        RpcMethods.of("actdpb.Extension").forEach((name, method) -> {
+            if (!BY_PATH.containsValue(method))
+                BY_PATH.put("/v3/actd/" + CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name), method);
+        });
         add("v3lockpb.Lock", "lock", "Lock lock, Unlock unlock");
         add(
                 "v3electionpb.Election",
@@ -51,7 +60,9 @@ final class Routes {
         var prefix = basePath.isEmpty() ? "/v3/" : "/v3/" + basePath + "/";
         for (var method : methods.split(", ")) {
             var names = method.split(" ");
-            BY_PATH.put(prefix + names[1], service + "/" + names[0]);
+            BY_PATH.put(
+                    prefix + names[1],
+                    Objects.requireNonNull(RpcMethods.of(service).get(names[0]), method));
         }
     }
 }

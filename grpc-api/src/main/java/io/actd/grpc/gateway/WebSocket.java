@@ -1,6 +1,6 @@
 package io.actd.grpc.gateway;
 
-import io.actd.grpc.call.Caller;
+import io.actd.actors.request.Caller;
 import io.actd.grpc.call.Metadata;
 import java.util.ArrayList;
 import java.util.function.BiFunction;

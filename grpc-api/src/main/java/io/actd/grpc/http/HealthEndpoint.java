@@ -1,7 +1,10 @@
 package io.actd.grpc.http;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.actd.actors.api.ReadApi;
+import com.google.protobuf.Message;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.maintenance.HealthRead;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmType;
 import java.util.Set;
@@ -23,26 +26,24 @@ final class HealthEndpoint {
 
     private static final Logger log = LoggerFactory.getLogger(HealthEndpoint.class);
 
-    private final ReadApi member;
+    private final RequestProcessor processor;
     private final ApiMetrics metrics;
     private final BooleanSupplier serving;
-    private final HealthReads reads;
 
-    HealthEndpoint(ReadApi member, ApiMetrics metrics, BooleanSupplier serving) {
-        this.member = member;
+    HealthEndpoint(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
+        this.processor = processor;
         this.metrics = metrics;
         this.serving = serving;
-        this.reads = new HealthReads(member);
     }
 
     CompletionStage<HttpResponse> get(Query query) {
         boolean serializable = query.get("serializable").filter("true"::equals).isPresent();
         var alarm = alarm(QueryParameters.all(query, "exclude"));
         if (!alarm.isEmpty()) return CompletableFuture.completedFuture(respond(alarm));
-        if (!serializable && !member.status().hasLeader()) {
+        if (!serializable && !processor.info().hasLeader()) {
             return CompletableFuture.completedFuture(respond("RAFT NO LEADER"));
         }
-        var read = serializable ? reads.serializable() : reads.linearizable();
+        var read = read(processor, serializable);
         return read.thenApply(error -> {
             if (!error.isEmpty()) return respond("RANGE ERROR:" + error);
             return respond(serializable || serving.getAsBoolean() ? "" : NOT_SERVING);
@@ -50,8 +51,8 @@ final class HealthEndpoint {
     }
 
     private String alarm(Set<String> excluded) {
-        if (member.state().isCorrupt()) return "ALARM " + AlarmType.CORRUPT;
-        for (var active : member.state().alarms().active(AlarmType.NONE)) {
+        if (processor.info().isCorrupt()) return "ALARM " + AlarmType.CORRUPT;
+        for (var active : processor.info().alarms()) {
             var type = active.getAlarm();
             if (type == AlarmType.UNRECOGNIZED) return "ALARM UNKNOWN";
             if (!excluded.contains(type.name())) return "ALARM " + type.name();
@@ -75,5 +76,13 @@ final class HealthEndpoint {
         if (healthy) return HttpResponses.text(200, body);
         log.warn("/health error: {}", body);
         return HttpResponses.plainText(503, body + "\n");
+    }
+
+    /** Returns the error text of a read, or "" on success. */
+    static CompletionStage<String> read(RequestProcessor processor, boolean serializable) {
+        return processor
+                .call(new HealthRead(serializable), 0, Message.class)
+                .handle((response, failure) ->
+                        failure == null ? "" : RpcException.of(failure).status().message());
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.grpc.http;
 
-import io.actd.actors.api.ReadApi;
+import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.gateway.Gateway;
@@ -24,7 +24,7 @@ public final class HttpEndpoints {
     private static final String COMMON_NAME_IGNORED =
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
-    private final ReadApi member;
+    private final RequestProcessor processor;
     private final ApiConfig config;
     private final Materializer materializer;
     private final AccessRules access;
@@ -44,7 +44,7 @@ public final class HttpEndpoints {
      *     false
      */
     public HttpEndpoints(
-            ReadApi member,
+            RequestProcessor processor,
             ApiConfig config,
             ApiMetrics metrics,
             Materializer materializer,
@@ -57,20 +57,24 @@ public final class HttpEndpoints {
         this.console = gateway != null && config.features().contains(ApiConfig.ApiFeature.CONSOLE);
         this.openApi =
                 gateway == null ? null : new String(gateway.openApi(config.serverVersion()), StandardCharsets.UTF_8);
-        this.member = member;
+        this.processor = processor;
         this.config = config;
         this.materializer = materializer;
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
-        this.health = new HealthEndpoint(member, metrics, serving);
-        this.probes = new ProbeEndpoints(member, metrics, serving);
+        this.health = new HealthEndpoint(processor, metrics, serving);
+        this.probes = new ProbeEndpoints(processor, metrics, serving);
         this.metricsEndpoint = new MetricsEndpoint(metrics);
     }
 
     /** Returns the endpoints of a port that serves only health, version and metrics. */
     public static HttpEndpoints withoutGateway(
-            ReadApi member, ApiConfig config, ApiMetrics metrics, Materializer materializer, BooleanSupplier serving) {
-        return new HttpEndpoints(member, config, metrics, materializer, null, null, serving);
+            RequestProcessor processor,
+            ApiConfig config,
+            ApiMetrics metrics,
+            Materializer materializer,
+            BooleanSupplier serving) {
+        return new HttpEndpoints(processor, config, metrics, materializer, null, null, serving);
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */
@@ -94,7 +98,7 @@ public final class HttpEndpoints {
      * wire.md §8.6).
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
-        if (gateway == null || !clientCertAuth || !member.state().auth().enabled()) return false;
+        if (gateway == null || !clientCertAuth || !processor.info().authEnabled()) return false;
         return (PlainApi.serves(request) || RequestTarget.of(request).path().startsWith("/v3/"))
                 && request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
@@ -139,8 +143,8 @@ public final class HttpEndpoints {
     }
 
     private HttpResponse version() {
-        var cluster = member.state().members().clusterVersion();
-        var storage = member.state().members().storageVersion();
+        var cluster = processor.info().clusterVersion();
+        var storage = processor.info().storageVersion();
         return HttpResponses.json("{\"etcdserver\":\"" + config.serverVersion()
                 + "\",\"etcdcluster\":\"" + (cluster == null ? "not_decided" : cluster)
                 + "\",\"storage\":\"" + (storage == null ? "unknown" : storage) + "\"}");

@@ -1,6 +1,6 @@
 package io.actd.grpc.http;
 
-import io.actd.actors.api.ReadApi;
+import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
@@ -37,22 +37,22 @@ final class ProbeEndpoints {
         }
     }
 
-    private final ReadApi member;
+    private final RequestProcessor processor;
     private final ApiMetrics metrics;
     private final BooleanSupplier serving;
     private final Map<String, Map<String, Supplier<CompletionStage<String>>>> probes;
 
-    ProbeEndpoints(ReadApi member, ApiMetrics metrics, BooleanSupplier serving) {
-        this.member = member;
+    ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
+        this.processor = processor;
         this.metrics = metrics;
         this.serving = serving;
-        var reads = new HealthReads(member);
         var ready = new LinkedHashMap<String, Supplier<CompletionStage<String>>>();
         ready.put("data_corruption", this::corruption);
-        ready.put("serializable_read", reads::serializable);
-        ready.put("linearizable_read", reads::linearizable);
+        ready.put("serializable_read", () -> HealthEndpoint.read(processor, true));
+        ready.put("linearizable_read", () -> HealthEndpoint.read(processor, false));
         ready.put("non_learner", this::learner);
-        this.probes = Map.of("livez", Map.of("serializable_read", reads::serializable), "readyz", ready);
+        this.probes = Map.of(
+                "livez", Map.of("serializable_read", () -> HealthEndpoint.read(processor, true)), "readyz", ready);
     }
 
     /** True if the path is a probe or one of its checks. */
@@ -112,13 +112,13 @@ final class ProbeEndpoints {
     }
 
     private CompletionStage<String> corruption() {
-        if (member.state().isCorrupt()) return CompletableFuture.completedFuture(EtcdError.STORE_CORRUPT.text());
-        boolean corrupt = member.state().alarms().any(AlarmType.CORRUPT);
+        if (processor.info().isCorrupt()) return CompletableFuture.completedFuture(EtcdError.STORE_CORRUPT.text());
+        boolean corrupt = processor.info().alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
         return CompletableFuture.completedFuture(corrupt ? "alarm activated: CORRUPT" : "");
     }
 
     private CompletionStage<String> learner() {
-        boolean learner = member.state().membership().learners().contains(member.memberId());
+        boolean learner = processor.info().isLearner();
         return CompletableFuture.completedFuture(learner ? "not supported for learner" : "");
     }
 }

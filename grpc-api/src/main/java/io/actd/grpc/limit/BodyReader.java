@@ -1,8 +1,8 @@
 package io.actd.grpc.limit;
 
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RpcException;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import java.time.Duration;

@@ -1,13 +1,12 @@
 package io.actd.grpc.limit;
 
 import com.google.common.util.concurrent.RateLimiter;
-import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.Limit;
+import io.actd.actors.request.LimitReporter;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -21,23 +20,18 @@ import org.slf4j.LoggerFactory;
 public final class ClientLimits {
     private static final Logger log = LoggerFactory.getLogger(ClientLimits.class);
 
-    /** The most recent log message about a limit. */
-    private record LastWarning(Object client, long nanos) {}
-
-    private static final long LOG_INTERVAL_NANOS = 1_000_000_000L;
-
     private final ConcurrentMap<InetAddress, Integer> connections = new ConcurrentHashMap<>();
-    private final Map<Limit, LastWarning> lastWarnings = new ConcurrentHashMap<>();
+
     private final RateLimiter handshakeLogLimiter = RateLimiter.create(10);
     private final int maxConnections;
-    private final ApiMetrics metrics;
+    private final LimitReporter reporter;
 
     /**
      * @param maxConnections per address; 0 for no limit
      */
-    public ClientLimits(int maxConnections, ApiMetrics metrics) {
+    public ClientLimits(int maxConnections, LimitReporter reporter) {
         this.maxConnections = maxConnections == 0 ? Integer.MAX_VALUE : maxConnections;
-        this.metrics = metrics;
+        this.reporter = reporter;
     }
 
     /** Registers a new connection. Returns false if its address has too many; after true, {@link #removeConnection} must follow. */
@@ -67,18 +61,8 @@ public final class ClientLimits {
                 .log("rejected connection on client endpoint");
     }
 
-    /**
-     * Counts and logs an exceeded limit. Repeats by the same client within a second are not logged, so that it cannot
-     * flood the log.
-     *
-     * @param client its address, as shown in the log
-     */
+    /** See {@link LimitReporter#onExceeded}. */
     public void onExceeded(Limit limit, Object client) {
-        metrics.recordLimitExceeded(limit);
-        long now = System.nanoTime();
-        var before = lastWarnings.get(limit);
-        if (before != null && before.client.equals(client) && now - before.nanos < LOG_INTERVAL_NANOS) return;
-        lastWarnings.put(limit, new LastWarning(client, now));
-        log.atWarn().addKeyValue("remote-addr", client).log(limit.message());
+        reporter.onExceeded(limit, client);
     }
 }

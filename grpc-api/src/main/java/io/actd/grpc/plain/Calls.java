@@ -1,69 +1,43 @@
 package io.actd.grpc.plain;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.call.CallPipeline;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.MethodTable;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.call.ResponseSource;
-import io.actd.grpc.call.ResponseWriter;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.RpcMethod;
-import io.actd.grpc.call.StreamMessage;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.Auth;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
-/** Calls the services through the {@link CallPipeline}. Stages and sources fail with {@link RpcException}. Thread-safe. */
-record Calls(MethodTable methods, CallPipeline pipeline, MemoryBudgets memory, Materializer materializer) {
-    /**
-     * Calls a unary method whose response has at most one key-value. Dependent stages do not run on the thread of the actor that
-     * responds.
-     */
-    <R extends Message> CompletionStage<R> unary(
-            String service, String method, Message request, Caller caller, Class<R> responseType) {
-        var writer = new Writer();
-        pipeline.serve(this.<RpcMethod.Unary<Message>>method(service, method), request, caller, writer);
-        return writer.response.thenApplyAsync(responseType::cast, materializer.executionContext());
+/** Calls the services through the {@link io.actd.actors.request.RequestProcessor}. Stages and sources fail with {@link RpcException}. Thread-safe. */
+record Calls(RequestProcessor processor, Materializer materializer) {
+    /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
+    <Q extends Message, R> CompletionStage<R> unary(RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {
+        return processor.serve(method, request, caller, body -> type.cast(body.message()));
     }
 
     /** Calls a streaming method with one request. Throws {@link RpcException} if the call is not admitted. */
-    Source<StreamMessage, NotUsed> stream(String service, String method, Message request, Caller caller) {
-        return pipeline.serve(
-                this.<RpcMethod.Streaming<Message>>method(service, method), Source.single(request), caller);
-    }
-
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // the table holds all methods as methods on Message
-    private <M extends RpcMethod> M method(String service, String name) {
-        return (M) Objects.requireNonNull(
-                Objects.requireNonNull(methods.service(service)).get(name));
+    <Q extends Message> Source<ResponseBody, NotUsed> stream(RpcMethod<Q> method, Q request, Caller caller) {
+        return processor.serve(method, Source.single(request), caller);
     }
 
     /** Starts a stream, and returns all of it once its first element has shown that the call succeeds. */
-    <T> CompletionStage<Source<T, NotUsed>> begin(Source<T, NotUsed> source, HttpRequest request) {
-        var running = source.viaMat(KillSwitches.single(), Keep.right())
-                .prefixAndTail(1)
-                .toMat(Sink.head(), Keep.both())
-                .run(materializer);
-        request.getAttribute(PendingResponse.CLOSED).ifPresent(closed -> closed.thenRun(running.first()::shutdown));
-        return running.second()
+    CompletionStage<Source<ByteString, NotUsed>> begin(Source<ByteString, NotUsed> source, HttpRequest request) {
+        return Exchanges.begin(source, request, materializer)
                 .thenApply(started -> Source.from(started.first()).concatLazy(started.second()));
     }
 
@@ -83,15 +57,15 @@ record Calls(MethodTable methods, CallPipeline pipeline, MemoryBudgets memory, M
         var login = login(basic.get());
         var caller = metadata.caller(request.http());
         // The connection no longer accounts for a body that has arrived completely.
-        var body = caller.memory(MemoryBudgets.Budget.REQUESTS, memory).reserve();
+        var body =
+                caller.memory(MemoryBudgets.Budget.REQUESTS, processor.memory()).reserve();
         if (!body.tryResize(request.http().entity().getContentLengthOption().orElse(0)))
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-        return unary(Auth.name, "Authenticate", login, caller, AuthenticateResponse.class)
+        return unary(RpcMethods.AUTHENTICATE, login, caller, AuthenticateResponse.class)
                 .handle((response, failure) -> {
                     body.close();
                     if (failure == null) metadata.add("token", response.getToken());
-                    else if (!RpcException.of(failure).status().equals(GrpcStatus.of(EtcdError.AUTH_NOT_ENABLED)))
-                        throw RpcException.of(failure);
+                    else if (!RpcException.of(failure).is(EtcdError.AUTH_NOT_ENABLED)) throw RpcException.of(failure);
                     return metadata;
                 });
     }
@@ -110,30 +84,5 @@ record Calls(MethodTable methods, CallPipeline pipeline, MemoryBudgets memory, M
                 .setName(text.substring(0, colon))
                 .setPassword(text.substring(colon + 1))
                 .build();
-    }
-
-    private static final class Writer implements ResponseWriter {
-        final CompletableFuture<Message> response = new CompletableFuture<>();
-
-        @Override
-        public boolean ok(Message message) {
-            return response.complete(message);
-        }
-
-        @Override
-        public boolean ok(ResponseSource streamed) {
-            fail(GrpcStatus.internal("actd: the response for a single key was streamed"));
-            return false;
-        }
-
-        @Override
-        public boolean fail(GrpcStatus status) {
-            return response.completeExceptionally(new RpcException(status));
-        }
-
-        @Override
-        public void whenAbandoned(Runnable action) {
-            // Only calls that wait without a time limit need to be cancelled.
-        }
     }
 }

@@ -1,12 +1,14 @@
 package io.actd.grpc.plain;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import io.actd.grpc.call.StreamEncoding;
+import io.actd.actors.request.ResponseFormat;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes one watch response as server-sent events, one for each changed key. Only the last event of a revision has an ID, so a
  * client that is cut off within a revision receives all of it again. A response without events only advances the ID.
  */
-final class EventEncoding implements StreamEncoding {
+final class EventEncoding implements ResponseFormat {
     /** [volatile] The revision of a response that is encoded in parts, from {@link #begin} on. */
     private volatile long revision;
 
@@ -63,6 +65,11 @@ final class EventEncoding implements StreamEncoding {
     @Override
     public ByteString end() {
         return ByteString.fromString("\n" + id(revision));
+    }
+
+    @Override
+    public UnaryOperator<byte[]> transcoder(Descriptor type, int sizeBytes) {
+        throw new UnsupportedOperationException("only watch responses are events");
     }
 
     /** All instances encode {@link #events} alike, so streams can share the encoding of a large event. */

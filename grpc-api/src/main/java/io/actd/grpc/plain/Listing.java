@@ -2,7 +2,7 @@ package io.actd.grpc.plain;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.RpcException;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import java.io.ByteArrayOutputStream;

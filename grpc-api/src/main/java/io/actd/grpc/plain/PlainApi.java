@@ -1,11 +1,8 @@
 package io.actd.grpc.plain;
 
-import io.actd.actors.api.ReadApi;
-import io.actd.grpc.call.CallPipeline;
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.MethodTable;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.protocol.EtcdError;
 import java.time.Duration;
@@ -28,30 +25,30 @@ public final class PlainApi {
     /** Every path of the API begins with this; the rest is the key. */
     public static final String PATH = PlainRequest.PATH;
 
-    private final ReadApi member;
+    private final RequestProcessor processor;
     private final Materializer materializer;
     private final Reads reads;
     private final Writes writes;
 
     /**
-     * @param maxRequestBytes the largest accepted body
      * @param requestTimeout how long a request may take to arrive completely
      */
-    public PlainApi(
-            MethodTable methods,
-            CallPipeline pipeline,
-            ReadApi member,
-            ActorSystem<?> system,
-            int maxRequestBytes,
-            Duration requestTimeout) {
-        this.member = member;
+    public PlainApi(RequestProcessor processor, ActorSystem<?> system, Duration requestTimeout) {
+
+        this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
-        var calls = new Calls(methods, pipeline, member.memory(), materializer);
+        var calls = new Calls(processor, materializer);
         var keepAlive = system.settings().config().getDuration("actd.api.event-stream-keep-alive");
-        this.reads = new Reads(calls, new Watches(calls, keepAlive), member);
+        this.reads = new Reads(calls, new Watches(calls, keepAlive));
         var tooLarge = GrpcStatus.of(EtcdError.REQUEST_TOO_LARGE);
         this.writes = new Writes(
-                calls, new BodyReader(maxRequestBytes, tooLarge, member.memory(), requestTimeout, materializer));
+                calls,
+                new BodyReader(
+                        processor.settings().limits().maxRequestBytes(),
+                        tooLarge,
+                        processor.memory(),
+                        requestTimeout,
+                        materializer));
     }
 
     /** Whether the path begins with {@link #PATH}, without any normalization. */
@@ -64,17 +61,14 @@ public final class PlainApi {
 
     /** Serves a request for which {@link #serves} is true. The stage never fails: errors become HTTP responses. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        var response = new PendingResponse<HttpResponse>() {};
         try {
-            route(request, response)
-                    .whenComplete((served, failure) -> response.complete(failure == null ? served : failed(failure)));
+            return route(request).exceptionally(this::failed);
         } catch (RpcException e) {
-            response.complete(failed(e));
+            return CompletableFuture.completedFuture(failed(e));
         }
-        return response;
     }
 
-    private CompletionStage<HttpResponse> route(HttpRequest request, PendingResponse<?> response) {
+    private CompletionStage<HttpResponse> route(HttpRequest request) {
         var method = request.method().value();
         if (method.equals("PUT")) return writes.put(new PlainRequest(request));
         request.discardEntityBytes(materializer);
@@ -87,7 +81,7 @@ public final class PlainApi {
         if (request.entity().getContentLengthOption().orElse(0) > 0)
             throw PlainRequest.invalid("only PUT has a body; parameters belong in the URL");
         var parsed = new PlainRequest(request);
-        return method.equals("DELETE") ? writes.delete(parsed) : reads.serve(parsed, response);
+        return method.equals("DELETE") ? writes.delete(parsed) : reads.serve(parsed);
     }
 
     private HttpResponse failed(Throwable failure) {
@@ -95,6 +89,6 @@ public final class PlainApi {
     }
 
     private long revision() {
-        return member.state().store().revision();
+        return processor.info().revision();
     }
 }

@@ -2,9 +2,9 @@ package io.actd.grpc.plain;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.RpcException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;

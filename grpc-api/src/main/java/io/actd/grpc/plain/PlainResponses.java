@@ -1,6 +1,6 @@
 package io.actd.grpc.plain;
 
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.protocol.EtcdError;
 import io.grpc.Status;
 import java.util.Map;

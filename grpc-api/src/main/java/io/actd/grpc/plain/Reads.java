@@ -1,20 +1,14 @@
 package io.actd.grpc.plain;
 
 import com.google.common.collect.Comparators;
-import io.actd.actors.api.ReadApi;
-import io.actd.grpc.call.BufferedResponse;
-import io.actd.grpc.call.Caller;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.StreamMessage;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.KV;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RangeStreamResponse;
-import io.actd.protocol.mvcc.KeyValue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -29,14 +23,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Serves GET and HEAD: values, lists, blocking reads and watches. Methods may throw {@link RpcException}. */
-record Reads(Calls calls, Watches watches, ReadApi member) {
+record Reads(Calls calls, Watches watches) {
     /** Well below the five minutes after which an unused simple token expires. */
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
-    /** @param response tells a blocking read that its client has gone */
-    CompletionStage<HttpResponse> serve(PlainRequest request, PendingResponse<?> response) {
+    CompletionStage<HttpResponse> serve(PlainRequest request) {
         if (request.flag("watch")) return watch(request);
         var read = request.isPrefix() ? list(request) : value(request);
         long index = request.number("index");
@@ -47,7 +40,7 @@ record Reads(Calls calls, Watches watches, ReadApi member) {
         if (index == 0) return calls.authenticate(request).thenCompose(read);
         return calls.authenticate(request)
                 .thenCompose(metadata -> currentRevision(request, metadata, index)
-                        .thenCompose(current -> watches.awaitChange(request, metadata, index, wait, response)))
+                        .thenCompose(current -> watches.awaitChange(request, metadata, index, wait)))
                 // The token for a password may have expired meanwhile.
                 .thenCompose(done -> calls.authenticate(request))
                 .thenCompose(read);
@@ -60,32 +53,21 @@ record Reads(Calls calls, Watches watches, ReadApi member) {
                 .setKey(request.key())
                 .setRevision(revision)
                 .build();
-        return metadata -> {
-            var caller = metadata.caller(request.http());
-            return calls.unary(KV.name, "Range", range, caller, RangeResponse.class)
-                    .thenApply(found -> {
-                        long at = revision > 0 ? revision : found.getHeader().getRevision();
-                        return found.getKvsCount() == 0
-                                ? PlainResponses.text(404, at, EtcdError.KEY_NOT_FOUND.text())
-                                : value(found.getKvs(0), at, caller);
-                    });
-        };
+        return metadata -> calls.processor()
+                .serve(
+                        RpcMethods.RANGE,
+                        range,
+                        metadata.caller(request.http()),
+                        body -> Exchanges.owning(body, value((RangeResponse) body.message(), revision)));
     }
 
-    private HttpResponse value(KeyValue keyValue, long revision, Caller caller) {
-        var response = PlainResponses.of(200, revision).addHeader(PlainResponses.etag(keyValue.getModRevision()));
-        var value = keyValue.getValue();
-        if (value.size() > BufferedResponse.THRESHOLD_BYTES) {
-            try {
-                var memory = caller.memory(MemoryBudgets.Budget.REPLIES, member.memory());
-                response =
-                        response.addAttribute(BufferedResponse.RELEASE, BufferedResponse.reserve(value.size(), memory));
-            } catch (BufferedResponse.BudgetExhaustedException e) {
-                throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-            }
-        }
-        return response.withEntity(
-                ContentTypes.APPLICATION_OCTET_STREAM, ByteString.fromArrayUnsafe(value.toByteArray()));
+    private static HttpResponse value(RangeResponse found, long revision) {
+        long at = revision > 0 ? revision : found.getHeader().getRevision();
+        if (found.getKvsCount() == 0) return PlainResponses.text(404, at, EtcdError.KEY_NOT_FOUND.text());
+        var value = ByteString.fromArrayUnsafe(found.getKvs(0).getValue().toByteArray());
+        return PlainResponses.of(200, at)
+                .addHeader(PlainResponses.etag(found.getKvs(0).getModRevision()))
+                .withEntity(ContentTypes.APPLICATION_OCTET_STREAM, value);
     }
 
     private Function<Metadata, CompletionStage<HttpResponse>> list(PlainRequest request) {
@@ -96,8 +78,8 @@ record Reads(Calls calls, Watches watches, ReadApi member) {
         long revision = request.number("revision");
         return metadata -> currentRevision(request, metadata, revision).thenCompose(current -> {
             long at = revision > 0 ? revision : current;
-            var lines = calls.stream(KV.name, "RangeStream", listing.range(at), metadata.caller(request.http()))
-                    .map(chunk -> (RangeStreamResponse) ((StreamMessage.Whole) chunk).message())
+            var lines = calls.stream(RpcMethods.RANGE_STREAM, listing.range(at), metadata.caller(request.http()))
+                    .map(chunk -> (RangeStreamResponse) chunk.message())
                     .map(chunk -> ByteString.fromArrayUnsafe(listing.lines(chunk.getRangeResponse())))
                     .takeWhile(chunk -> !listing.isFull(), true);
             return calls.begin(lines, request.http())
@@ -116,7 +98,7 @@ record Reads(Calls calls, Watches watches, ReadApi member) {
                 .thenCompose(current -> {
                     long start = after.orElse(current);
                     // The watch would report this only after the status 200, and browsers would retry forever.
-                    if (start + 1 < member.state().store().compactedRevision())
+                    if (start + 1 < calls.processor().info().compactedRevision())
                         throw new RpcException(EtcdError.COMPACTED);
                     return watches.events(request, metadata, start)
                             .thenApply(body -> streamed(current, MediaTypes.TEXT_EVENT_STREAM.toContentType(), body));
@@ -134,7 +116,7 @@ record Reads(Calls calls, Watches watches, ReadApi member) {
                 .setKey(request.rangeStart())
                 .setCountOnly(true)
                 .build();
-        return calls.unary(KV.name, "Range", range, metadata.caller(request.http()), RangeResponse.class)
+        return calls.unary(RpcMethods.RANGE, range, metadata.caller(request.http()), RangeResponse.class)
                 .thenApply(response -> {
                     long current = response.getHeader().getRevision();
                     if (atLeast > current) throw new RpcException(EtcdError.FUTURE_REVISION);

@@ -1,12 +1,12 @@
 package io.actd.grpc.plain;
 
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.StreamMessage;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.Watch;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -35,21 +35,20 @@ record Watches(Calls calls, Duration keepAliveInterval) {
 
     /**
      * Completes when the range has changed after the revision, when a compaction hides whether it has, or after {@code wait}.
-     *
-     * @param response cancels the watch when its client has gone
+     * The watch is cancelled when its client has gone.
      */
-    CompletionStage<Done> awaitChange(
-            PlainRequest request, Metadata metadata, long revision, Duration wait, PendingResponse<?> response) {
+    CompletionStage<Done> awaitChange(PlainRequest request, Metadata metadata, long revision, Duration wait) {
         var running = open(request, metadata, revision, false)
                 .take(1)
                 .takeWithin(wait)
                 .viaMat(KillSwitches.single(), Keep.right())
                 .toMat(Sink.ignore(), Keep.both())
                 .run(calls.materializer());
-        response.whenAbandoned(() -> running.first().abort(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
+        request.http().getAttribute(Exchanges.LIFETIME).ifPresent(exchange -> exchange.cancelled()
+                .thenRun(() -> running.first().abort(new RpcException(GrpcStatus.CONTEXT_CANCELED))));
         return running.second().exceptionally(failure -> {
             var error = RpcException.of(failure);
-            if (!error.status().equals(GrpcStatus.of(EtcdError.COMPACTED))) throw error;
+            if (!error.is(EtcdError.COMPACTED)) throw error;
             return Done.getInstance();
         });
     }
@@ -61,7 +60,7 @@ record Watches(Calls calls, Duration keepAliveInterval) {
         // Only bytes may be read ahead: asking for the next message frees the memory and the store's data of the
         // current one.
         var bytes = open(request, metadata, revision, true)
-                .flatMapConcat(message -> isCreated(message) ? start : message.encode(new EventEncoding()));
+                .flatMapConcat(message -> isCreated(message) ? start : message.chunks(new EventEncoding()));
         return calls.begin(bytes, request.http()).thenApply(this::withKeepAliveAndError);
     }
 
@@ -88,7 +87,7 @@ record Watches(Calls calls, Duration keepAliveInterval) {
      *
      * @param notifications whether it also has the responses without events: the first one, and progress notifications
      */
-    private Source<StreamMessage, NotUsed> open(
+    private Source<ResponseBody, NotUsed> open(
             PlainRequest request, Metadata metadata, long revision, boolean notifications) {
         var create = WatchCreateRequest.newBuilder()
                 .setKey(request.rangeStart())
@@ -97,18 +96,17 @@ record Watches(Calls calls, Duration keepAliveInterval) {
                 .setProgressNotify(notifications);
         metadata.add("hasleader", "true"); // a member that is cut off must not look like one where nothing changes
         var watch = WatchRequest.newBuilder().setCreateRequest(create).build();
-        return calls.stream(Watch.name, "Watch", watch, metadata.caller(request.http()))
+        return calls.stream(RpcMethods.WATCH, watch, metadata.caller(request.http()))
                 .map(Watches::failIfCancelled)
                 .filter(message -> notifications || !isCreated(message));
     }
 
-    private static boolean isCreated(StreamMessage message) {
-        return message instanceof StreamMessage.Whole(WatchResponse response) && response.getCreated();
+    private static boolean isCreated(ResponseBody message) {
+        return message.message() instanceof WatchResponse response && response.getCreated();
     }
 
-    private static StreamMessage failIfCancelled(StreamMessage message) {
-        if (!(message instanceof StreamMessage.Whole(WatchResponse response)) || !response.getCanceled())
-            return message;
+    private static ResponseBody failIfCancelled(ResponseBody message) {
+        if (!(message.message() instanceof WatchResponse response) || !response.getCanceled()) return message;
         if (response.getCompactRevision() != 0) throw new RpcException(EtcdError.COMPACTED);
         throw new RpcException(Stream.of(EtcdError.values())
                 .filter(error -> response.getCancelReason().endsWith(error.text()))

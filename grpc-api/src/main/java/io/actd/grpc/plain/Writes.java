@@ -3,15 +3,15 @@ package io.actd.grpc.plain;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.service.RpcMethods;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
-import io.actd.protocol.api.KV;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RequestOp;
@@ -48,7 +48,7 @@ record Writes(Calls calls, BodyReader bodies) {
                                 RequestOp.newBuilder().setRequestPut(put),
                                 caller,
                                 txn -> stored(txn.getHeader()));
-                    return calls.unary(KV.name, "Put", put, caller, PutResponse.class)
+                    return calls.unary(RpcMethods.PUT, put, caller, PutResponse.class)
                             .thenApply(response ->
                                     sequential ? created(put, response.getHeader()) : stored(response.getHeader()));
                 }));
@@ -79,7 +79,7 @@ record Writes(Calls calls, BodyReader bodies) {
                 .build();
         return caller(request, options(request))
                 .thenCompose(caller -> conditions.isEmpty()
-                        ? calls.unary(KV.name, "DeleteRange", delete, caller, DeleteRangeResponse.class)
+                        ? calls.unary(RpcMethods.DELETE_RANGE, delete, caller, DeleteRangeResponse.class)
                                 .thenApply(response -> deleted(response.getHeader(), response))
                         : txn(
                                 conditions,
@@ -128,7 +128,7 @@ record Writes(Calls calls, BodyReader bodies) {
                 .addAllCompare(conditions)
                 .addSuccess(write)
                 .build();
-        return calls.unary(KV.name, "Txn", txn, caller, TxnResponse.class)
+        return calls.unary(RpcMethods.TXN, txn, caller, TxnResponse.class)
                 .thenApply(response -> response.getSucceeded()
                         ? onSuccess.apply(response)
                         : PlainResponses.text(

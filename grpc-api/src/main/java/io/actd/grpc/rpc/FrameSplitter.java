@@ -1,6 +1,6 @@
 package io.actd.grpc.rpc;
 
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;

@@ -2,26 +2,37 @@ package io.actd.grpc.rpc;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
-import io.actd.actors.api.ReadApi;
-import io.actd.grpc.call.CallPipeline;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.MethodTable;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.RpcMethod;
-import io.actd.grpc.limit.ClientLimits;
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.Limit;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.Auth;
+import io.actd.protocol.api.Cluster;
+import io.actd.protocol.api.KV;
+import io.actd.protocol.api.Lease;
+import io.actd.protocol.api.Maintenance;
+import io.actd.protocol.api.Watch;
+import io.actd.protocol.election.Election;
+import io.actd.protocol.extension.Extension;
+import io.actd.protocol.health.Health;
+import io.actd.protocol.health.HealthHandlerFactory;
+import io.actd.protocol.lock.Lock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.grpc.GrpcServiceException;
+import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.grpc.javadsl.ServerReflection;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -30,30 +41,45 @@ import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.Uri;
 import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the {@link CallPipeline}. A single request message
+ * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the {@link io.actd.actors.request.RequestProcessor}. A single request message
  * is collected first; it nearly always arrives complete, and then needs no stream.
  */
 public final class GrpcHandler {
     private static final String REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
 
-    /** A request names one symbol or file, and its response repeats it. */
-    private static final int MAX_REFLECTION_REQUEST_BYTES = 4 << 10;
+    private static final List<ServiceDescription> SERVICES = List.of(
+            KV.description,
+            Watch.description,
+            Lease.description,
+            Cluster.description,
+            Maintenance.description,
+            Auth.description,
+            Lock.description,
+            Election.description,
+            Extension.description,
+            Health.description);
+
+    /** A request names one service, symbol or file. The generated handlers limit nothing themselves. */
+    private static final int MAX_GENERATED_REQUEST_BYTES = 4 << 10;
 
     /** For the responses in one reflection stream, each of which may be a file descriptor. */
     private static final int REFLECTION_STREAM_BYTES = 64 << 10;
 
-    private final MethodTable methods;
-    private final CallPipeline pipeline;
+    private final RequestProcessor processor;
+    private final BooleanSupplier serving;
+    private final SharedKillSwitch shutdown = KillSwitches.shared("health");
     private final int maxBytes;
     private final Materializer materializer;
     private final MemoryBudgets memory;
     private final Executor inflater;
-    private final ClientLimits limits;
+
     private final Duration requestTimeout;
     private final Marshalling marshalling;
 
@@ -62,32 +88,27 @@ public final class GrpcHandler {
             reflection;
 
     /**
-     * @param maxBytes the largest accepted message
+     * @param serving whether all client ports accept connections
      * @param requestTimeout how long a message may take to arrive completely
      */
     public GrpcHandler(
-            MethodTable methods,
-            CallPipeline pipeline,
-            int maxBytes,
-            Materializer materializer,
-            ReadApi member,
-            ClientLimits limits,
-            Duration requestTimeout) {
+            RequestProcessor processor, Materializer materializer, BooleanSupplier serving, Duration requestTimeout) {
         this.requestTimeout = requestTimeout;
-        this.methods = methods;
-        this.pipeline = pipeline;
-        this.maxBytes = maxBytes;
+        this.serving = serving;
+        this.processor = processor;
+        this.maxBytes = processor.settings().limits().maxReceiveBytes();
         this.materializer = materializer;
-        this.memory = member.memory();
-        this.inflater = member.listExecutor();
-        this.limits = limits;
+        this.memory = processor.memory();
+        this.inflater = materializer.system().dispatchers().lookup("actd.lists-dispatcher");
+
         this.marshalling = new Marshalling(materializer);
-        this.reflection =
-                Suppliers.memoize(() -> ServerReflection.create(methods.descriptions(), materializer.system()));
+        this.reflection = Suppliers.memoize(() -> ServerReflection.create(SERVICES, materializer.system()));
+        for (var service : SERVICES)
+            service.descriptor().getServices().forEach(each -> each.getMethods().forEach(processor::counters));
     }
 
     private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget budget) {
-        return request.getAttribute(Caller.CONNECTION_MEMORY).orElse(memory).of(budget);
+        return request.getAttribute(Exchanges.MEMORY).orElse(memory).of(budget);
     }
 
     private MemoryBudgets.Reservation reserve(HttpRequest request, MemoryBudgets.Budget budget, long bytes) {
@@ -105,8 +126,8 @@ public final class GrpcHandler {
 
     /** True if the path names a method, whatever the content type says. */
     public boolean hasMethod(HttpRequest request) {
-        var service = methods.service(segment(request.uri().path(), 0));
-        return service != null && service.containsKey(segment(request.uri().path(), 1));
+        return RpcMethods.of(segment(request.uri().path(), 0))
+                .containsKey(segment(request.uri().path(), 1));
     }
 
     /** Serves a gRPC request. Never throws, and the stage never fails. */
@@ -119,14 +140,15 @@ public final class GrpcHandler {
         }
         try {
             if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
-            var service = methods.service(serviceName);
-            if (service == null) return unknown(request, "unknown service " + serviceName);
-            return switch (service.get(methodName)) {
-                case null -> unknown(request, "unknown method " + methodName + " for service " + serviceName);
-                case RpcMethod.Unary<?> unary -> unary(unary, request, GrpcHeaders.of(request));
-                case RpcMethod.Streaming<?> streaming ->
-                    CompletableFuture.completedFuture(stream(streaming, request, GrpcHeaders.of(request)));
-            };
+            if (serviceName.equals(Health.name)) return health(request);
+            var service = RpcMethods.of(serviceName);
+            if (service.isEmpty()) return unknown(request, "unknown service " + serviceName);
+            var method = service.get(methodName);
+            if (method == null) return unknown(request, "unknown method " + methodName + " for service " + serviceName);
+            var headers = GrpcHeaders.of(request);
+            return method.descriptor().isServerStreaming()
+                    ? CompletableFuture.completedFuture(stream(method, request, headers))
+                    : unary(method, request, headers);
         } catch (RpcException failure) {
             discard(request);
             return CompletableFuture.completedFuture(GrpcResponses.failed(failure.status()));
@@ -134,52 +156,72 @@ public final class GrpcHandler {
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
-            RpcMethod.Unary<Q> method, HttpRequest request, GrpcHeaders headers) {
-        var writer = new GrpcResponseWriter(marshalling, headers.caller().memory(MemoryBudgets.Budget.REPLIES, memory));
-        single(request, headers.encoding()).whenComplete((frame, failure) -> {
-            try {
-                if (failure == null)
-                    pipeline.serve(method, marshalling.unmarshal(frame, method.parser()), headers.caller(), writer);
-                else writer.fail(RpcException.of(failure).status());
-            } catch (RuntimeException | StackOverflowError e) {
-                writer.fail(RpcException.of(e).status());
-            }
-        });
-        return writer;
+            RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
+        return single(request, headers.encoding())
+                .thenCompose(frame -> processor
+                        .serve(
+                                method,
+                                marshalling.unmarshal(frame, method.parser()),
+                                headers.caller(),
+                                marshalling::marshal)
+                        .exceptionally(GrpcHandler::failed))
+                .exceptionally(GrpcHandler::failed);
     }
 
-    private <Q extends Message> HttpResponse stream(
-            RpcMethod.Streaming<Q> method, HttpRequest request, GrpcHeaders headers) {
+    private static HttpResponse failed(Throwable failure) {
+        return GrpcResponses.failed(RpcException.of(failure).status());
+    }
+
+    private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
         var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
                 .map(frame -> marshalling.unmarshal(frame, method.parser()));
-        return marshalling.marshalStream(method, pipeline.serve(method, requests, headers.caller()));
+        return marshalling.marshalStream(method, processor.serve(method, requests, headers.caller()));
+    }
+
+    /** Tells the clients that watch the health service that this member is about to stop. */
+    public void announceShutdown() {
+        shutdown.shutdown();
+    }
+
+    private CompletionStage<HttpResponse> health(HttpRequest request) {
+        var service = new HealthService(processor, GrpcHeaders.of(request).caller(), serving, shutdown);
+        return generated(
+                request,
+                1,
+                () -> HealthHandlerFactory.partial(
+                        service, Health.name, materializer, Marshalling.ERRORS, materializer.system()));
+    }
+
+    private CompletionStage<HttpResponse> reflect(HttpRequest request) {
+        request.getAttribute(Exchanges.LIFETIME).ifPresent(exchange -> exchange.closed()
+                .thenRun(reserve(request, MemoryBudgets.Budget.REPLIES, REFLECTION_STREAM_BYTES)::close));
+        return generated(request, Long.MAX_VALUE, reflection);
     }
 
     /**
-     * The reflection handler gets validated frames and none of the client's headers. Failures are converted, because it
-     * logs foreign exception types as errors.
+     * Runs one of pekko-grpc's generated handlers, with validated frames and none of the client's headers. Failures are converted,
+     * because it logs foreign exception types as errors.
      */
-    private CompletionStage<HttpResponse> reflect(HttpRequest request) {
-        var frames = frames(request, GrpcHeaders.of(request).encoding(), MAX_REFLECTION_REQUEST_BYTES, Long.MAX_VALUE)
+    private CompletionStage<HttpResponse> generated(
+            HttpRequest request,
+            long maxMessages,
+            Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
+                    handler) {
+        var frames = frames(request, GrpcHeaders.of(request).encoding(), MAX_GENERATED_REQUEST_BYTES, maxMessages)
                 .mapError(RpcException.class, e -> new GrpcServiceException(Marshalling.status(e)));
-        request.getAttribute(PendingResponse.CLOSED).ifPresent(closed -> {
-            var held = reserve(request, MemoryBudgets.Budget.REPLIES, REFLECTION_STREAM_BYTES);
-            closed.thenRun(held::close);
-        });
         var checked = org.apache.pekko.http.javadsl.model.HttpRequest.POST(
                         request.getUri().path())
                 .withEntity(HttpEntities.createChunked(GrpcResponses.GRPC, frames));
-        return CompletableFuture.supplyAsync(reflection, materializer.executionContext())
-                .<HttpResponse>thenCompose(handler -> {
+        return CompletableFuture.supplyAsync(handler, materializer.executionContext())
+                .<HttpResponse>thenCompose(created -> {
                     try {
-                        return handler.apply(checked);
+                        return created.apply(checked);
                     } catch (Exception e) {
                         return CompletableFuture.failedFuture(e);
                     }
                 })
-                .handle((response, failure) -> failure == null
-                        ? Marshalling.withEtcdHeaders(response)
-                        : GrpcResponses.failed(RpcException.of(failure).status()));
+                .handle((response, failure) ->
+                        failure == null ? Marshalling.withEtcdHeaders(response) : failed(failure));
     }
 
     private CompletionStage<ByteString> single(HttpRequest request, String encoding) {
@@ -215,7 +257,7 @@ public final class GrpcHandler {
                         memory(request, MemoryBudgets.Budget.REQUESTS),
                         requestTimeout))
                 .mapError(TimeoutException.class, e -> {
-                    limits.onExceeded(Limit.BODY, client(request));
+                    processor.limits().onExceeded(Limit.BODY, client(request));
                     return new RpcException(EtcdError.DEADLINE_EXCEEDED);
                 });
     }

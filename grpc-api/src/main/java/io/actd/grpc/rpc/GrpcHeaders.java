@@ -1,9 +1,9 @@
 package io.actd.grpc.rpc;
 
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.RpcException;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 

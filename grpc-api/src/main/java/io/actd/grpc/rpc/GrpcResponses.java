@@ -2,8 +2,8 @@ package io.actd.grpc.rpc;
 
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RpcException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.pekko.NotUsed;

@@ -1,24 +1,31 @@
 package io.actd.grpc.rpc;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.ResponseFormat;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.NestedMessageCounter;
-import io.actd.grpc.call.RpcException;
-import io.actd.grpc.call.RpcMethod;
-import io.actd.grpc.call.StreamEncoding;
-import io.actd.grpc.call.StreamMessage;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolWriter;
+import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.grpc.ProtobufSerializer;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.grpc.javadsl.GoogleProtobufSerializer;
@@ -40,11 +47,11 @@ import org.apache.pekko.util.ByteString;
  * <p>pekko-grpc's generated handlers do the same, but their serializers cannot be replaced by one with limits, and in Java they
  * run a stream for each unary call.
  */
-final class Marshalling implements StreamEncoding {
+final class Marshalling implements ResponseFormat {
     private static final ProtobufSerializer<Message> RESPONSES = new GoogleProtobufSerializer<>(responseParser());
 
     @SuppressWarnings("deprecation") // the type that pekko-grpc 1.1 asks for
-    private static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS =
+    static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS =
             system -> failure -> new Trailers(status(failure));
 
     private final Materializer materializer;
@@ -70,6 +77,13 @@ final class Marshalling implements StreamEncoding {
     }
 
     static Status status(Throwable failure) {
+        // What a generated handler throws for a request that it cannot serve.
+        var cause = Throwables.getRootCause(failure);
+        if (cause instanceof GrpcServiceException known) return known.status();
+        if (cause instanceof UnsupportedOperationException)
+            return Status.UNIMPLEMENTED.withDescription(cause.getMessage());
+        if (cause instanceof InvalidProtocolBufferException || cause instanceof NoSuchElementException)
+            return Status.INTERNAL.withDescription("grpc: error unmarshalling request");
         var status = RpcException.of(failure).status();
         return Status.fromCodeValue(status.code()).withDescription(status.message());
     }
@@ -85,13 +99,18 @@ final class Marshalling implements StreamEncoding {
                 .get();
     }
 
-    HttpResponse marshal(Message response) {
-        return withEtcdHeaders(GrpcMarshalling.marshal(response, RESPONSES, writer, materializer.system(), ERRORS));
+    HttpResponse marshal(ResponseBody body) {
+        return Exchanges.owning(
+                body,
+                body.isStreamed()
+                        ? GrpcResponses.inParts(body.chunks(this))
+                        : withEtcdHeaders(GrpcMarshalling.marshal(
+                                body.message(), RESPONSES, writer, materializer.system(), ERRORS)));
     }
 
-    HttpResponse marshalStream(RpcMethod.Streaming<?> method, Source<StreamMessage, NotUsed> responses) {
-        if (method.inParts()) return GrpcResponses.inParts(method.encode(responses, this));
-        var messages = responses.map(response -> ((StreamMessage.Whole) response).message());
+    HttpResponse marshalStream(RpcMethod<?> method, Source<ResponseBody, NotUsed> responses) {
+        if (method.hasLargeMessages()) return GrpcResponses.inParts(method.encode(responses, this));
+        var messages = responses.map(ResponseBody::message);
         return withEtcdHeaders(
                 GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
     }
@@ -107,6 +126,11 @@ final class Marshalling implements StreamEncoding {
         return ((HttpEntity.Strict) GrpcMarshalling.marshal(message, RESPONSES, writer, materializer.system(), ERRORS)
                         .entity())
                 .data();
+    }
+
+    @Override
+    public UnaryOperator<byte[]> transcoder(Descriptor type, int sizeBytes) {
+        return new FrameValidator.PartFramer(sizeBytes);
     }
 
     /** In Protocol Buffers, two encodings in a row are the encoding of the merged messages. */

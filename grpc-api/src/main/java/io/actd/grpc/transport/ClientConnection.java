@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.Limit;
+import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -65,7 +65,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         var all = port.memory.forConnection();
         this.memory = all.of(MemoryBudgets.Budget.CONNECTIONS);
         this.undecoded = memory.reserve();
-        var request = HttpRequest.create().addAttribute(Caller.CONNECTION_MEMORY, all);
+        var request = HttpRequest.create().addAttribute(Exchanges.MEMORY, all);
         this.template = client instanceof InetSocketAddress remote
                 ? request.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(remote))
                 : request;

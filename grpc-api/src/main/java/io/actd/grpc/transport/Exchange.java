@@ -1,9 +1,8 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.call.BufferedResponse;
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.PendingResponse;
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.Limit;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.protocol.EtcdError;
 import io.netty.buffer.ByteBuf;
@@ -61,7 +60,8 @@ abstract class Exchange {
     final ClientConnection connection;
     final RequestBody body;
 
-    private final PendingResponse.Closed closed = new PendingResponse.Closed();
+    private final Exchanges.Lifetime lifetime =
+            new Exchanges.Lifetime(new CompletableFuture<>(), new CompletableFuture<>());
 
     /** Charged to the connection's memory. The only field that the thread of the stream uses. */
     private final AtomicInteger writeAheadBytes = new AtomicInteger();
@@ -70,7 +70,9 @@ abstract class Exchange {
     private @Nullable RequestHead head;
 
     private boolean headersOnly;
-    private @Nullable PendingResponse<?> pending;
+    /** Whether the handler has yet to respond. */
+    private boolean pending;
+
     private @Nullable KillSwitch stream;
     private List<Tuple2<String, String>> trailers = List.of();
 
@@ -120,7 +122,7 @@ abstract class Exchange {
     }
 
     final boolean isClosed() {
-        return closed.isDone();
+        return lifetime.closed().isDone();
     }
 
     /** Whether the request waits for {@link #dispatch}. */
@@ -152,13 +154,13 @@ abstract class Exchange {
             var response = connection
                     .port
                     .handler
-                    .apply(request.toRequest(template.addAttribute(PendingResponse.CLOSED, closed), body::entity))
+                    .apply(request.toRequest(template.addAttribute(Exchanges.LIFETIME, lifetime), body::entity))
                     .toCompletableFuture();
             if (response.isDone()) {
                 respond(response.join());
                 return false;
             }
-            if (response instanceof PendingResponse<?> cancellable) pending = cancellable;
+            pending = true;
             response.thenAccept(this::respondLater);
             return true;
         } catch (RequestHead.RejectedException e) {
@@ -184,7 +186,7 @@ abstract class Exchange {
 
     private void respondLater(HttpResponse response) {
         boolean open = connection.execute(() -> {
-            pending = null;
+            pending = false;
             onHandled();
             respond(response);
         });
@@ -198,7 +200,7 @@ abstract class Exchange {
             discard(response);
             finish(writeHeaders(response, true));
         } else if (response.entity() instanceof HttpEntity.Strict strict) {
-            var held = response.getAttribute(BufferedResponse.RELEASE);
+            var held = response.getAttribute(Exchanges.RELEASE);
             held.ifPresent(action -> release = action);
             response.getAttribute(AttributeKeys.trailer).ifPresent(trailer -> setTrailers((Trailer) trailer));
             writeHeaders(response, false);
@@ -342,7 +344,7 @@ abstract class Exchange {
 
     /** Cancels the source of a response that will not be sent. May be called on any thread. */
     private void discard(HttpResponse response) {
-        response.getAttribute(BufferedResponse.RELEASE).ifPresent(Runnable::run);
+        response.getAttribute(Exchanges.RELEASE).ifPresent(Runnable::run);
         var materializer = connection.port.materializer;
         if (!response.entity().isStrict() && !materializer.isShutdown())
             response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
@@ -350,7 +352,7 @@ abstract class Exchange {
 
     /** Frees all memory, and cancels whatever still works on the request. May be repeated. */
     final void close() {
-        if (!closed.complete(Done.getInstance())) return;
+        if (!lifetime.closed().complete(Done.getInstance())) return;
         head = null;
         body.discard();
         release.run();
@@ -362,7 +364,7 @@ abstract class Exchange {
 
     /** Cancels a call that waits without a time limit, as for a lock. */
     final void abandon() {
-        if (pending != null) pending.abandon();
+        if (pending) lifetime.cancelled().complete(Done.getInstance());
     }
 
     /** Lists the header fields of a response, with the capitalization of HTTP/1. */

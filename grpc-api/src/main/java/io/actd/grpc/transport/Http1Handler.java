@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.Limit;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;

@@ -6,7 +6,7 @@ import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.Limit;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

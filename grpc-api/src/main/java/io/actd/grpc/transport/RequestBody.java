@@ -1,8 +1,8 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.PullSource;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.PullSource;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -1,6 +1,6 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.grpc.rpc.GrpcResponses;
 import java.io.Serial;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.metrics.Limit;
+import io.actd.actors.request.Limit;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -3,6 +3,7 @@ package io.actd.grpc.call;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,8 @@ class GrpcTimeoutTest {
     void longestTimeout_fitsATimer() {
         var metadata = new Metadata();
         assertTrue(metadata.addTimeout("99999999H"));
-        long days = metadata.caller(HttpRequest.create()).remainingTime().toDays();
+        long days = Duration.ofNanos(metadata.caller(HttpRequest.create()).deadlineNanos() - System.nanoTime())
+                .toDays();
         assertTrue(days > 90 && days < 248, days + " days");
     }
 }

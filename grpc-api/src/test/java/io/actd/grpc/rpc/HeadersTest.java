@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.RpcException;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.RpcException;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -36,13 +36,11 @@ class HeadersTest {
 
     @Test
     void tokenHeader_takesPrecedenceOverAuthorization() { // spec A-18
-        assertNull(read("x", "y").token());
-        assertEquals(
-                "a.1",
-                read("authorization", "b.2", "token", "a.1", "token", "c.3").token());
-        assertEquals("b.2", read("authorization", "Bearer b.2").token());
-        assertEquals("bearer b.2", read("token", "bearer b.2").token());
-        assertEquals("", read("authorization", "b.2", "token", "").token());
+        assertNull(token("x", "y"));
+        assertEquals("a.1", token("authorization", "b.2", "token", "a.1", "token", "c.3"));
+        assertEquals("b.2", token("authorization", "Bearer b.2"));
+        assertEquals("bearer b.2", token("token", "bearer b.2"));
+        assertEquals("", token("authorization", "b.2", "token", ""));
     }
 
     @ParameterizedTest
@@ -65,5 +63,9 @@ class HeadersTest {
     void statusMessages_arePercentEncoded() {
         assertEquals("etcdserver: no leader", GrpcResponses.percentEncoded("etcdserver: no leader"));
         assertEquals("100%25 gr%C3%BCn%0A", GrpcResponses.percentEncoded("100% grün\n"));
+    }
+
+    private static String token(String... headers) {
+        return ((Caller.Credentials.Presented) read(headers).credentials()).token();
     }
 }

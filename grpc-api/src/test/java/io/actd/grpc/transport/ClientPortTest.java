@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.actd.actors.request.LimitReporter;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.TrafficType;
@@ -15,6 +16,7 @@ import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.recorded.Certificates;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -107,7 +109,7 @@ class ClientPortTest {
                     member.system(),
                     config,
                     MemoryBudgets.ofHeap(4L << 30),
-                    new ClientLimits(10, ApiMetrics.NONE));
+                    new ClientLimits(10, new LimitReporter(ApiMetrics.NONE, Clock.system())));
             try {
                 other.connect(new InetSocketAddress("127.0.0.1", port.port()));
                 busy.setSendBufferSize(1 << 20);

@@ -5,7 +5,7 @@ import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.Member;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.actd.node.log;
 
 import com.google.protobuf.ByteString;
-import io.actd.grpc.audit.AuditConfig;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
+import io.actd.persistence.operation.Operation.AuditKind;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Set;
  */
 public record AuditSettings(
         Path file,
-        Set<AuditConfig.Kind> kinds,
+        Set<AuditKind> kinds,
         List<ByteString> prefixes,
         boolean blockWhenFull,
         LogSettings.Rotation rotation) {
@@ -40,13 +40,13 @@ public record AuditSettings(
                 LogSettings.rotation(settings.text("audit-log-rotation-config-json"))));
     }
 
-    private static Set<AuditConfig.Kind> kinds(List<String> names) throws ConfigException {
-        var kinds = EnumSet.noneOf(AuditConfig.Kind.class);
+    private static Set<AuditKind> kinds(List<String> names) throws ConfigException {
+        var kinds = EnumSet.noneOf(AuditKind.class);
         for (var name : names) {
             try {
-                kinds.add(AuditConfig.Kind.valueOf(name.toUpperCase(Locale.ROOT)));
+                kinds.add(AuditKind.valueOf(name.toUpperCase(Locale.ROOT)));
             } catch (IllegalArgumentException e) {
-                var all = List.of(AuditConfig.Kind.values()).toString().toLowerCase(Locale.ROOT);
+                var all = List.of(AuditKind.values()).toString().toLowerCase(Locale.ROOT);
                 throw new ConfigException("--audit-log-kinds: \"" + name + "\" is none of " + all);
             }
         }

@@ -2,10 +2,11 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
-import io.actd.grpc.call.GrpcStatus;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.Limit;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.metrics.Limit;
 import io.actd.node.tracing.Tracing;
+import io.actd.protocol.api.Rpc;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;

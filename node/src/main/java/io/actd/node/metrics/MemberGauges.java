@@ -4,7 +4,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.mvcc.OperationCounters;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;

@@ -4,9 +4,9 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
-import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.actors.request.RequestMetrics;
 import io.actd.node.tracing.Tracing;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
@@ -149,8 +149,8 @@ final class MemberMeters implements MemberMetrics {
     }
 
     /** Completes the API layer's figures with the member's. */
-    ApiMetrics.Totals totalsWith(long requests, double requestSeconds) {
-        return new ApiMetrics.Totals(
+    RequestMetrics.Totals totalsWith(long requests, double requestSeconds) {
+        return new RequestMetrics.Totals(
                 requests, requestSeconds, walFsync.getCount(), walFsync.getSum(), leaderChanges.getLongValue());
     }
 

@@ -14,7 +14,7 @@ import io.actd.node.config.InitialCluster;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.flag.ConfigException;
 import io.actd.persistence.identity.Incarnation;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.raft.LogRollbackException;

@@ -11,6 +11,7 @@ import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.node.flag.Url;
+import io.actd.persistence.operation.RequestLimits;
 import io.actd.protocol.ServerVersion;
 import java.util.Comparator;
 import java.util.List;
@@ -94,7 +95,7 @@ final class ComponentSettings {
         return new ApiConfig(
                 Version.ETCD,
                 config.raft().electionTimeout(),
-                new ApiConfig.RequestLimits(
+                new RequestLimits(
                         limits.maxRequestBytes(),
                         limits.maxTxnOps(),
                         config.storage().quota().backendBytes()),

@@ -11,7 +11,7 @@ import io.actd.node.flag.Url;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,6 +1,8 @@
 package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.request.LimitReporter;
+import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.TrafficType;
 import io.actd.grpc.http.HttpEndpoints;
@@ -10,6 +12,7 @@ import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.registry.client.LocalClient;
@@ -78,7 +81,8 @@ final class Listeners {
     void openMetrics(Supplier<String> waitReason) throws StartupException {
         var handler = new MetricsHandler(system, () -> endpoints, waitReason);
         var api = ComponentSettings.api(config, security);
-        var limits = new ClientLimits(api.connections().maxPerAddress(), metrics.api());
+        var limits =
+                new ClientLimits(api.connections().maxPerAddress(), new LimitReporter(metrics.api(), Clock.system()));
         // Separate budgets, so that an overloaded member still responds to probes.
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(
@@ -92,10 +96,13 @@ final class Listeners {
         }
     }
 
-    void bindMember(MemberApi member) {
+    /** Returns the request processor of the member, which its health endpoints use from now on. */
+    RequestProcessor bindMember(MemberApi member) {
         var api = ComponentSettings.api(config, security);
+        var processor = ApiServer.processor(system, member, api, metrics.api());
         endpoints = HttpEndpoints.withoutGateway(
-                member, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
+                processor, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
+        return processor;
     }
 
     /** Opens the DNS ports, if any. They close with the metrics ports, or with the actor system at the latest. */
@@ -134,8 +141,9 @@ final class Listeners {
                 .thenApply(page -> page.status().isSuccess());
     }
 
-    ApiServer prepareClients(MemberApi member) {
-        return new ApiServer(system, member, ComponentSettings.api(config, security), metrics.api(), this::isServing);
+    ApiServer prepareClients(RequestProcessor processor) {
+        return new ApiServer(
+                system, processor, ComponentSettings.api(config, security), metrics.api(), this::isServing);
     }
 
     /**

@@ -212,7 +212,7 @@ public final class Node {
         await(CompletableFuture.anyOf(opened, ready));
         var openedMember = opened.join();
         metrics.bind(openedMember);
-        listeners.bindMember(openedMember);
+        var processor = listeners.bindMember(openedMember);
         // Until the member is ready its store may lag, which is better than no answer only if there is no leader.
         listeners.openDns(
                 localClient(),
@@ -222,7 +222,7 @@ public final class Node {
                                 || (restart && !openedMember.status().hasLeader())));
         ApiServer clients;
         try {
-            clients = listeners.prepareClients(openedMember);
+            clients = listeners.prepareClients(processor);
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead
         }

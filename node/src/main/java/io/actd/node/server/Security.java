@@ -1,8 +1,8 @@
 package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.grpc.auth.AuthConfig;
-import io.actd.grpc.auth.TokenProvider;
+import io.actd.actors.request.AuthConfig;
+import io.actd.actors.request.TokenProvider;
 import io.actd.node.config.AuthSettings;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.BadValueException;

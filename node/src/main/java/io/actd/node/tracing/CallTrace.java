@@ -1,7 +1,7 @@
 package io.actd.node.tracing;
 
-import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.metrics.ApiMetrics.Trace;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.RequestMetrics.Trace;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.context.Context;

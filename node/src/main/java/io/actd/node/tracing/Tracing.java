@@ -1,6 +1,6 @@
 package io.actd.node.tracing;
 
-import io.actd.grpc.metrics.ApiMetrics.Trace;
+import io.actd.actors.request.RequestMetrics.Trace;
 import io.actd.node.config.TracingFlags;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.SpanKind;

@@ -13,7 +13,7 @@ import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
 import io.actd.node.tls.TlsSettings;
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

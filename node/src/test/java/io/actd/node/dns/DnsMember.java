@@ -12,7 +12,7 @@ import io.actd.node.server.Node;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -105,8 +105,8 @@ final class DnsMember implements AutoCloseable {
 
     void apply(InternalRaftRequest.Builder request) {
         var outcome = new CompletableFuture<Outcome>();
-        request.setHeader(Command.internalHeader(api().nextRequestId()));
-        api().propose(Command.of(request.build()), outcome::complete);
+        request.setHeader(CommandPayload.internalHeader(api().nextRequestId()));
+        api().propose(CommandPayload.of(request.build()), outcome::complete);
         assertInstanceOf(Outcome.Success.class, outcome.join());
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.audit.AuditConfig;
+import io.actd.persistence.operation.Operation.AuditKind;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ class AuditFileTest {
     private AuditFile open(String file, boolean blockWhenFull) throws IOException {
         var rotation = new LogSettings.Rotation(1, 0, 0, false, false);
         return new AuditFile(
-                new AuditSettings(Path.of(file), Set.of(AuditConfig.Kind.READ), List.of(), blockWhenFull, rotation));
+                new AuditSettings(Path.of(file), Set.of(AuditKind.READ), List.of(), blockWhenFull, rotation));
     }
 
     @Test

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.auth.JwtClaims;
+import io.actd.actors.request.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
-import io.actd.persistence.state.AuthInfo;
-import io.actd.persistence.state.UserDigest;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.auth.UserDigest;
 import io.actd.protocol.TlsException;
 import io.actd.testkit.TestCa;
 import java.nio.file.Files;

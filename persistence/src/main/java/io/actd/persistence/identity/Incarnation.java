@@ -1,6 +1,6 @@
 package io.actd.persistence.identity;
 
-import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.cluster.MemberIds;
 import java.util.Map;
 import java.util.TreeMap;
 

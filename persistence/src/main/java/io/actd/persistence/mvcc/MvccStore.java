@@ -398,13 +398,19 @@ public final class MvccStore {
      */
     public @Nullable EtcdError compact(long atRevision) {
         long previous = compactedRevision;
-        if (atRevision <= previous) return EtcdError.COMPACTED;
-        if (atRevision > revision) return EtcdError.FUTURE_REVISION;
+        var error = checkCompaction(atRevision);
+        if (error != null) return error;
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
         compactions.add(new PhysicalCompaction(this, atRevision, previous, compactions.dropLastIfFull()));
         return null;
+    }
+
+    /** Returns the error with which {@link #compact} would fail now, or null. */
+    public @Nullable EtcdError checkCompaction(long atRevision) {
+        if (atRevision <= compactedRevision) return EtcdError.COMPACTED;
+        return atRevision > revision ? EtcdError.FUTURE_REVISION : null;
     }
 
     /**

@@ -7,7 +7,7 @@ public final class ReadCompactedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    ReadCompactedException(long revision) {
+    public ReadCompactedException(long revision) {
         super("a compaction has invalidated a read at revision " + revision, null, false, false);
     }
 }

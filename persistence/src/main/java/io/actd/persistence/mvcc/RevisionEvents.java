@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc;
 
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one revision.
@@ -21,5 +22,13 @@ public record RevisionEvents(long revision, List<Event> events) {
     /** Returns whether the events were omitted. Every revision has at least one. */
     public boolean isOmitted() {
         return events.isEmpty();
+    }
+
+    /** Commits a write and returns its events, or null if it changed nothing. */
+    public static @Nullable RevisionEvents commit(WriteTxn txn) {
+        boolean changed = txn.hasChanges();
+        var events = txn.events();
+        long revision = txn.commit();
+        return changed ? new RevisionEvents(revision, events) : null;
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.persistence.snapshot;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalEntryReader;
@@ -60,7 +60,7 @@ public final class AppliedLog {
         var encoded = ReadLogResponse.Entry.newBuilder()
                 .setTerm(entry.term())
                 .setConfChange(entry.type() == Entry.Type.CONF_CHANGE);
-        if (!encoded.getConfChange() && Command.decode(entry.payload()).hasAuthenticate()) return encoded;
+        if (!encoded.getConfChange() && CommandPayload.decode(entry.payload()).hasAuthenticate()) return encoded;
         return encoded.setPayload(
                 UnsafeByteOperations.unsafeWrap(entry.payload().bytes()));
     }

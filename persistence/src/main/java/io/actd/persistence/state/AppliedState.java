@@ -2,16 +2,43 @@ package io.actd.persistence.state;
 
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Command;
+import io.actd.persistence.operation.Operation.Result;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.State;
+import io.actd.persistence.range.ResponseHeaders;
 import io.actd.persistence.state.StateMachine.Options;
+import io.actd.persistence.state.alarm.AlarmTable;
+import io.actd.persistence.state.auth.AuthChecks;
+import io.actd.persistence.state.auth.AuthTable;
+import io.actd.persistence.state.auth.SimpleTokens;
+import io.actd.persistence.state.cluster.ClusterTable;
+import io.actd.persistence.state.deduplication.RequestDeduplicator;
+import io.actd.persistence.state.deduplication.RequestTable;
+import io.actd.persistence.state.history.RevisionTimes;
+import io.actd.persistence.state.lease.LeaseTable;
+import io.actd.persistence.state.quota.QuotaTable;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.ResponseHeader;
 import io.actd.raft.SnapshotMetadata;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 
-/** The tables and executors of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
-final class AppliedState {
+/** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
+final class AppliedState implements State {
     private static final byte[] CORRUPT = RecordCodec.utf8("actd_corrupt");
 
     final BufferedBackend backend;
@@ -20,8 +47,7 @@ final class AppliedState {
     final AlarmTable alarms;
     final QuotaTable quotas;
     final ClusterTable cluster;
-    final ClusterExecutor clusterExecutor;
-    final CommandExecutor executor;
+
     final ConsistentIndex consistentIndex;
     final AuthTable auth;
     final RevisionTimes times;
@@ -30,41 +56,93 @@ final class AppliedState {
     volatile boolean corrupt;
     /** See {@link StateMachine#appliedRevision}. */
     volatile long appliedRevision;
-    /** Tokens belong to one store: after a snapshot is installed, clients must authenticate again. */
-    final SimpleTokens tokens;
+
+    private final Map<Class<?>, Object> tables = new HashMap<>();
+    private final ResponseHeaders headers;
+    private final Clock clock;
 
     /** Loads the state from a backend. Blocking I/O. */
     AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         this.backend = backend;
-        this.leases = LeaseTable.load(backend);
+        this.headers = headers;
+        this.clock = environment.clock();
+        this.leases = LeaseTable.load(backend, options.minLeaseTtlSeconds());
         this.store =
                 MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
         this.appliedRevision = store.revision();
         this.quotas = QuotaTable.load(backend, store);
         this.times = RevisionTimes.load(backend, store.revision());
         this.cluster = ClusterTable.load(backend, options.version());
-        this.alarms = AlarmTable.load(backend, cluster);
+        this.alarms = AlarmTable.load(backend);
         this.consistentIndex = ConsistentIndex.load(backend);
-        this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
-        this.auth = AuthTable.load(backend);
+
+        this.auth = AuthTable.load(
+                backend,
+                new SimpleTokens(clock, environment.memory().of(Budget.TOKENS).limitBytes()));
         this.requests = new RequestDeduplicator(RequestTable.load(backend, cluster::allows), store, auth, headers);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
-        this.tokens = new SimpleTokens(
-                environment.clock(), environment.memory().of(Budget.TOKENS).limitBytes());
-        this.executor = new CommandExecutor(
-                new CommandExecutor.Tables(store, leases, alarms, cluster, auth, quotas),
-                clusterExecutor,
-                new AuthExecutor(auth, tokens, consistentIndex, store, headers),
-                requests,
-                headers,
-                options.minLeaseTtlSeconds());
+        for (var table : List.of(leases, quotas, times, cluster, alarms, auth)) tables.put(table.getClass(), table);
+    }
+
+    /**
+     * Applies a command, with the checks that it declares. They depend only on the log, so all members agree. Writer thread only.
+     *
+     * @throws RequestException if it is rejected
+     */
+    Result execute(Command command, InternalRaftRequest entry) {
+        var alarm = alarms.check(command.policy().blockedBy());
+        boolean hasId = !entry.getClientRequestId().isEmpty();
+        if (!hasId || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm); // a retry needs no space
+        var user =
+                new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
+        var caller = permissions(user);
+        if (auth.current().enabled()) command.authorize(caller, this);
+        Supplier<Result> execution = () -> apply(command.evaluate(this, caller));
+        return hasId ? requests.execute(entry, alarm, execution) : execution.get();
+    }
+
+    static Result apply(Command.Effect effect) {
+        try {
+            return effect.apply();
+        } catch (RequestException e) {
+            throw new IllegalStateException("a command was rejected after it had begun to write", e);
+        }
+    }
+
+    Permissions permissions(AuthInfo user) {
+        return new AuthChecks(auth.current(), () -> user, leases, false);
+    }
+
+    @Override
+    public MvccStore store() {
+        return store;
+    }
+
+    @Override
+    public <T> T table(Class<T> type) {
+        return type.cast(Objects.requireNonNull(tables.get(type)));
+    }
+
+    @Override
+    public long appliedIndex() {
+        return consistentIndex.index();
+    }
+
+    @Override
+    public Clock clock() {
+        return clock;
+    }
+
+    @Override
+    public ResponseHeader header(long revision) {
+        return headers.at(revision);
     }
 
     /** Makes the memory budgets measure this state. */
     void registerGauges(MemoryBudgets memory) {
         memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
         memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
-        memory.of(Budget.TOKENS).measureWith(tokens::heapBytes);
+        memory.of(Budget.TOKENS).measureWith(auth.tokens()::heapBytes);
         memory.of(Budget.CACHE).measureWith(store::cacheBytes);
     }
 

@@ -1,6 +1,8 @@
 package io.actd.persistence.state;
 
 import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.range.DeferredResponse;
+import io.actd.persistence.state.lease.LeaseChange;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Membership;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.actd.persistence.state;
 
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
 
 /** The index and term of the last applied entry, which every flush writes to bucket meta (spec FM-68). */
 final class ConsistentIndex {

@@ -1,6 +1,7 @@
 package io.actd.persistence.state;
 
 import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import java.util.function.Function;
@@ -25,18 +26,18 @@ final class CurrentState {
         state = newer;
     }
 
-    /**
-     * Runs a read, and retries it if its store was replaced.
-     *
-     * @throws BackendClosedException if the current store is closed
-     */
-    <T> T read(Function<AppliedState, T> read) {
+    /** See {@link StateMachine#read}. */
+    <T> T read(Function<? super AppliedState, T> read) {
         while (true) {
             var used = state;
+            long compacted = used.store.compactedRevision();
             try {
                 return read.apply(used);
             } catch (BackendClosedException e) {
                 if (used == state) throw e;
+            } catch (ReadCompactedException e) {
+                if (used.store.compactedRevision() == compacted)
+                    throw new IllegalStateException("a record is missing", e);
             }
         }
     }

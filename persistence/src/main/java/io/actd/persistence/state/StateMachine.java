@@ -3,10 +3,25 @@ package io.actd.persistence.state;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.protocol.EtcdError;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Operation;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.State;
+import io.actd.persistence.range.ResponseHeaders;
+import io.actd.persistence.state.alarm.AlarmView;
+import io.actd.persistence.state.auth.AuthState;
+import io.actd.persistence.state.auth.SimpleTokens;
+import io.actd.persistence.state.cluster.ConfChangeEvaluator;
+import io.actd.persistence.state.cluster.ConfChanges;
+import io.actd.persistence.state.cluster.CurrentMembershipView;
+import io.actd.persistence.state.cluster.MembershipView;
+import io.actd.persistence.state.cluster.V2Entry;
+import io.actd.persistence.state.deduplication.RequestView;
+import io.actd.persistence.state.lease.LeaseView;
 import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
-import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.QuotaUsage;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
@@ -14,13 +29,16 @@ import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state machine: key-values, leases, alarms, members, cluster version and users. Applying the same
  * entries in the same order gives the same state and the same results on every member.
  *
- * <p>This class applies entries and installs snapshots. {@link #reader} serves key-value reads, and {@link #maintenance}
+ * <p>This class applies entries and installs snapshots. {@link #read} serves queries, and {@link #maintenance}
  * works on the store as a whole.
  *
  * <p>{@link #apply}, {@link #install}, {@link #beginFlush}, {@link #snapshotMetadata} and {@link #close} must be called
@@ -50,9 +68,8 @@ public final class StateMachine implements AutoCloseable {
     private final ResponseHeaders headers;
     private final CurrentState current;
     private final MembershipView members;
-    private final StateReader reader;
+
     private final StoreMaintenance maintenance;
-    private final TimeTravelReader timeTravel;
 
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
@@ -60,9 +77,9 @@ public final class StateMachine implements AutoCloseable {
         this.headers = headers;
         this.current = new CurrentState(initial);
         this.members = new CurrentMembershipView(() -> current.get().cluster);
-        this.reader = new StateReader(current, headers);
+
         this.maintenance = new StoreMaintenance(current, headers);
-        this.timeTravel = new TimeTravelReader(current, headers, environment.clock());
+
         initial.registerGauges(environment.memory());
     }
 
@@ -167,26 +184,52 @@ public final class StateMachine implements AutoCloseable {
 
     private ApplyResult applyCommand(Payload payload) {
         if (payload.bytes().length == 0) return ApplyResult.NONE; // a new leader's no-op entry (§8, spec FM-15)
-        if (!(payload instanceof Command)) {
-            var v2Entry = V2Entry.parse(payload.bytes());
-            if (v2Entry != null) {
-                v2Entry.execute(current.get().clusterExecutor);
-                return ApplyResult.NONE;
-            }
-        }
-        var command = Command.requestOf(payload);
-        long requestId = command.hasHeader() ? command.getHeader().getID() : command.getID(); // spec FM-38
+        var v2Entry = payload instanceof CommandPayload ? null : V2Entry.parse(payload.bytes());
+        var entry = v2Entry == null ? CommandPayload.requestOf(payload) : v2Entry.toV3();
+        if (entry == null) return ApplyResult.NONE;
         var state = current.get();
+        var command = Commands.decode(entry);
+        if (command == null) {
+            var fields = new TreeSet<>(entry.getUnknownFields().asMap().keySet());
+            for (var field : entry.getAllFields().keySet()) fields.add(field.getNumber());
+            throw state.cluster.unknown("a command with the fields " + fields);
+        }
+        long requestId = entry.hasHeader() ? entry.getHeader().getID() : entry.getID(); // spec FM-38
         long revision = state.store.revision();
-        var result = state.executor.execute(command);
-        state.times.record(command.getUnixMillis(), revision, state.store.revision());
+        var result =
+                execute(requestId, v2Entry == null ? Commands.name(entry) : "", () -> state.execute(command, entry));
+        state.times.record(entry.getUnixMillis(), revision, state.store.revision());
         if (result.compacted()) state.times.trim(state.store.compactedRevision());
-        return result.toApplyResult(requestId, CommandOp.of(command));
+        return result;
     }
 
     private ApplyResult applyConfChange(Payload payload) {
         var change = ConfChanges.parse(payload.bytes());
-        return current.get().clusterExecutor.change(change).toApplyResult(change.getId(), "");
+        var state = current.get();
+        var evaluator = new ConfChangeEvaluator(state.cluster, options.maxLearners());
+        return execute(change.getId(), "", () -> AppliedState.apply(evaluator.evaluate(change, state)));
+    }
+
+    /** Observes what a command does to leases, members and history, so that it need not report that. */
+    private ApplyResult execute(long requestId, String name, Supplier<Operation.Result> command) {
+        var state = current.get();
+        var members = state.cluster.membership();
+        long compacted = state.store.compactedRevision();
+        try {
+            var result = command.get();
+            return new ApplyResult(
+                    requestId,
+                    requestId == 0 ? null : Outcome.success(result.response()),
+                    result.deferred(),
+                    result.events(),
+                    state.leases.commit(),
+                    members.equals(membership()) ? null : membership(),
+                    state.store.compactedRevision() != compacted,
+                    name);
+        } catch (RequestException e) {
+            return new ApplyResult(
+                    requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), null, false, name);
+        }
     }
 
     /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
@@ -196,14 +239,18 @@ public final class StateMachine implements AutoCloseable {
         return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
     }
 
-    /** Returns the read path for Range and read-only Txn requests. */
-    public StateReader reader() {
-        return reader;
+    /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
+    public State current() {
+        return current.get();
     }
 
-    /** Returns the read path for times, past changes and undo previews. */
-    public TimeTravelReader timeTravel() {
-        return timeTravel;
+    /**
+     * Runs a read, and runs it again if a compaction or an installed snapshot has invalidated it.
+     *
+     * @throws io.actd.persistence.backend.BackendClosedException if the member has closed its store
+     */
+    public <T> T read(Function<State, T> read) {
+        return current.read(read);
     }
 
     /** Returns the {@code unix_millis} for a command that is proposed now: 0 until all members know that field. */
@@ -223,31 +270,16 @@ public final class StateMachine implements AutoCloseable {
         return maintenance;
     }
 
-    /**
-     * Returns {@link EtcdError#NO_SPACE} if the request would exceed this member's space quota, in which case the
-     * caller must raise the alarm (spec MT-6). Returns null if it may be proposed. Alarms are checked at apply time, so
-     * that all members agree (spec MT-7, MT-8).
-     */
-    public @Nullable EtcdError checkQuota(InternalRaftRequest request) {
-        return checkQuota(SpaceCost.of(request));
-    }
-
-    /** Like {@link #checkQuota(InternalRaftRequest)}, for a request that needs this much space. */
-    public @Nullable EtcdError checkQuota(long costBytes) {
-        if (options.quotaBytes() <= 0) return null;
-        return costBytes > 0 && current.get().backend.sizeBytes() + costBytes >= options.quotaBytes()
-                ? EtcdError.NO_SPACE
-                : null;
+    /** Returns whether a command that needs this much space would exceed this member's space quota (spec MT-6). */
+    public boolean exceedsQuota(long costBytes) {
+        return options.quotaBytes() > 0
+                && costBytes > 0
+                && current.get().backend.sizeBytes() + costBytes >= options.quotaBytes();
     }
 
     /** Returns the minimum TTL of leases granted through this member (spec L-2). */
     public long minLeaseTtlSeconds() {
         return options.minLeaseTtlSeconds();
-    }
-
-    /** Returns whether an applied NOSPACE alarm blocks the request (spec MT-7). */
-    public boolean isBlockedByNoSpaceAlarm(InternalRaftRequest request) {
-        return current.get().alarms.isBlockedByNoSpace(request);
     }
 
     /**
@@ -298,15 +330,14 @@ public final class StateMachine implements AutoCloseable {
         return current.get().auth.current();
     }
 
-    /** Returns the checks for a caller, against the current permissions. */
-    public AuthChecks checks(AuthInfo caller) {
-        var state = current.get();
-        return new AuthChecks(state.auth.current(), caller, state.leases);
+    /** Returns the current permissions of a user. */
+    public Permissions permissions(AuthInfo user) {
+        return current.get().permissions(user);
     }
 
     /** Returns the simple tokens of the current store. Do not keep the result. */
     public SimpleTokens tokens() {
-        return current.get().tokens;
+        return current.get().auth.tokens();
     }
 
     /** Returns the heap used by records that are applied but not flushed, in bytes. */

@@ -2,6 +2,7 @@ package io.actd.persistence.state;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.range.ResponseHeaders;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;

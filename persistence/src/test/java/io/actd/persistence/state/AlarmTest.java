@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
@@ -108,8 +110,8 @@ class AlarmTest {
                 .setAlarm(AlarmType.NOSPACE);
         machine.apply(
                 Entry.Type.NORMAL,
-                Command.of(command()
-                        .setHeader(Command.internalHeader(1))
+                CommandPayload.of(command()
+                        .setHeader(CommandPayload.internalHeader(1))
                         .setAlarm(request)
                         .build()));
     }
@@ -135,10 +137,18 @@ class AlarmTest {
     void bothAlarmsActive_corruptTakesPrecedence() { // etcd 3.7.1
         ask(AlarmAction.ACTIVATE, 99, AlarmType.NOSPACE);
         assertTrue(machine.state()
-                .isBlockedByNoSpaceAlarm(command().setPut(put("b", "1")).build()));
+                        .alarms()
+                        .check(Commands.decode(command().setPut(put("b", "1")).build())
+                                .policy()
+                                .blockedBy())
+                == EtcdError.NO_SPACE);
         ask(AlarmAction.ACTIVATE, 99, AlarmType.CORRUPT);
         assertFalse(machine.state()
-                .isBlockedByNoSpaceAlarm(command().setPut(put("b", "1")).build()));
+                        .alarms()
+                        .check(Commands.decode(command().setPut(put("b", "1")).build())
+                                .policy()
+                                .blockedBy())
+                == EtcdError.NO_SPACE);
         assertRejected(EtcdError.CORRUPT, command().setPut(put("b", "1")));
     }
 
@@ -178,36 +188,44 @@ class AlarmTest {
         assertEquals(1, machine.range(get("a")).getCount());
         assertInstanceOf(
                 Outcome.Success.class,
-                machine.state().reader().readOnlyTxn(txn(op(get("a"))).build()));
+                Operations.read(
+                        machine.state(), new ReadOnlyTxn(txn(op(get("a"))).build())));
     }
 
     @Test
     void quota_countsPutsAndGrants() { // spec MT-5, MT-6, L-19
         try (var small = new StateMachineFixture(StateMachine.Options.DEFAULTS.withQuotaBytes(500))) {
             var state = small.state();
-            assertNull(state.checkQuota(command().setPut(put("k", "v")).build()));
+            assertNull(quotaError(state, command().setPut(put("k", "v")).build()));
             var big = put("k", "v".repeat(243));
             assertEquals(
-                    EtcdError.NO_SPACE, state.checkQuota(command().setPut(big).build()));
-            assertNull(
-                    state.checkQuota(command().setPut(put("k", "v".repeat(242))).build()));
-            assertNull(state.checkQuota(StateMachineFixture.grantCommand(1, 1).build()));
+                    EtcdError.NO_SPACE, quotaError(state, command().setPut(big).build()));
+            assertNull(quotaError(
+                    state, command().setPut(put("k", "v".repeat(242))).build()));
+            assertNull(quotaError(state, StateMachineFixture.grantCommand(1, 1).build()));
             var twice = txn(op(put("k", "v")), op(get("a")), op(txn(op(put("l", "v")))));
             assertEquals(
-                    EtcdError.NO_SPACE, state.checkQuota(command().setTxn(twice).build()));
+                    EtcdError.NO_SPACE,
+                    quotaError(state, command().setTxn(twice).build()));
             var either = txn(op(put("k", "v"))).addFailure(op(put("l", "v")));
-            assertNull(state.checkQuota(command().setTxn(either).build()));
+            assertNull(quotaError(state, command().setTxn(either).build()));
             for (int i = 0; i < 10; i++) small.put("k", "v".repeat(100));
             assertEquals(
                     EtcdError.NO_SPACE,
-                    state.checkQuota(StateMachineFixture.grantCommand(1, 1).build()));
-            assertNull(state.checkQuota(command().setDeleteRange(delete("k")).build()), "costs nothing");
+                    quotaError(state, StateMachineFixture.grantCommand(1, 1).build()));
+            assertNull(quotaError(state, command().setDeleteRange(delete("k")).build()), "costs nothing");
         }
     }
 
     @Test
     void noQuota_nothingIsRejected() { // spec MT-5
-        assertNull(machine.state()
-                .checkQuota(command().setPut(put("k", "v".repeat(1 << 20))).build()));
+        assertNull(quotaError(
+                machine.state(), command().setPut(put("k", "v".repeat(1 << 20))).build()));
+    }
+
+    private static EtcdError quotaError(StateMachine state, InternalRaftRequest entry) {
+        return state.exceedsQuota(Commands.decode(entry).cost(state.current()).spaceBytes())
+                ? EtcdError.NO_SPACE
+                : null;
     }
 }

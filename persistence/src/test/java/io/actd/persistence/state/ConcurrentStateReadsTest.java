@@ -7,6 +7,8 @@ import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.api.TxnResponse;
 import java.util.ArrayList;
 import java.util.concurrent.Callable;
@@ -54,8 +56,8 @@ class ConcurrentStateReadsTest {
         long reads = 0;
         long seen = 0;
         do {
-            var response = StateMachineFixture.ok(
-                    TxnResponse.class, machine.state().reader().readOnlyTxn(read));
+            var response =
+                    StateMachineFixture.ok(TxnResponse.class, Operations.read(machine.state(), new ReadOnlyTxn(read)));
             var a = response.getResponses(0).getResponseRange().getKvs(0);
             var b = response.getResponses(1).getResponseRange().getKvs(0);
             assertEquals(a.getValue(), b.getValue());

@@ -14,6 +14,7 @@ import io.actd.persistence.mvcc.RangeResult;
 import io.actd.persistence.snapshot.MemoryBackendFactory;
 import io.actd.persistence.snapshot.SnapshotEncoder;
 import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.api.AlarmRequest;

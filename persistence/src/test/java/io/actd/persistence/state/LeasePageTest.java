@@ -3,10 +3,14 @@ package io.actd.persistence.state;
 import static io.actd.persistence.state.TestRequests.bytes;
 import static io.actd.persistence.state.TestRequests.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.lease.LeasePage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
@@ -31,7 +35,8 @@ class LeasePageTest {
     }
 
     private Outcome list(LeaseListRequest.Builder request) {
-        return machine.state().reader().leases(request.build(), machine.state().checks(AuthInfo.ANONYMOUS));
+        return Outcome.success(LeasePage.read(
+                request.build(), machine.state().current(), machine.state().permissions(AuthInfo.ANONYMOUS)));
     }
 
     private List<List<LeaseInfo>> pages(LeaseListRequest.Builder request) {
@@ -127,6 +132,9 @@ class LeasePageTest {
         for (var request : List.of(
                 LeaseListRequest.newBuilder().setLimit(-1),
                 LeaseListRequest.newBuilder().setPageToken(bytes("x"))))
-            assertEquals(EtcdError.INVALID_REQUEST, StateMachineFixture.errorOf(list(request)));
+            assertEquals(
+                    EtcdError.INVALID_REQUEST,
+                    assertThrows(RequestException.class, () -> LeasePage.validate(request.build()))
+                            .error());
     }
 }

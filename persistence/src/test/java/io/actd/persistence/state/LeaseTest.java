@@ -11,7 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.persistence.state.lease.LeaseChange;
+import io.actd.persistence.state.lease.LeaseView;
+import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.LeaseCheckpoint;
 import io.actd.protocol.api.LeaseCheckpointRequest;

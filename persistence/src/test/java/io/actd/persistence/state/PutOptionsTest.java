@@ -12,6 +12,10 @@ import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.operation.Operation;
+import io.actd.persistence.state.lease.LeaseChange;
+import io.actd.persistence.state.lease.LeaseGrant;
+import io.actd.persistence.state.lease.LeaseView;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -155,12 +159,16 @@ class PutOptionsTest {
         var leased = command().setPut(put("a", "1").setLease(7)).build();
         var expiring = withTtl(7).setPut(put("a", "1")).build();
         assertEquals(
-                HeapCost.of(leased).bytes() + HeapCost.LEASE_BYTES,
-                HeapCost.of(expiring).bytes());
-        assertTrue(SpaceCost.of(expiring) > SpaceCost.of(plain));
+                cost(leased).heapBytes() + LeaseGrant.COST.heapBytes(),
+                cost(expiring).heapBytes());
+        assertTrue(cost(expiring).spaceBytes() > cost(plain).spaceBytes());
         assertEquals(
-                SpaceCost.of(plain) + 19,
-                SpaceCost.of(sequential().setPut(put("a", "1")).build()));
-        assertEquals(0, SpaceCost.of(withTtl(7).setTxn(txn(op(delete("a")))).build()));
+                cost(plain).spaceBytes() + 19,
+                cost(sequential().setPut(put("a", "1")).build()).spaceBytes());
+        assertEquals(0, cost(withTtl(7).setTxn(txn(op(delete("a")))).build()).spaceBytes());
+    }
+
+    private Operation.Cost cost(InternalRaftRequest entry) {
+        return Commands.decode(entry).cost(machine.state().current());
     }
 }

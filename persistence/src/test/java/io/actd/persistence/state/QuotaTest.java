@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.mvcc.LiveSize;
+import io.actd.persistence.state.quota.QuotaSet;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -107,8 +108,8 @@ class QuotaTest {
     @Test
     void invalidOrTooManyQuotas_areRejected() {
         assertEquals(EtcdError.INVALID_QUOTA, errorOf(set("a", -1, 0)));
-        assertEquals(EtcdError.INVALID_QUOTA, errorOf(set("a".repeat(QuotaTable.MAX_PREFIX_BYTES + 1), 1, 0)));
-        for (int i = 0; i < QuotaTable.MAX_QUOTAS; i++) set("p" + i, 1, 0);
+        assertEquals(EtcdError.INVALID_QUOTA, errorOf(set("a".repeat(QuotaSet.MAX_PREFIX_BYTES + 1), 1, 0)));
+        for (int i = 0; i < QuotaSet.MAX_QUOTAS; i++) set("p" + i, 1, 0);
         assertEquals(EtcdError.TOO_MANY_QUOTAS, errorOf(set("a", 1, 0)));
         assertInstanceOf(Outcome.Success.class, set("p0", 2, 0).outcome());
     }

@@ -3,6 +3,8 @@ package io.actd.persistence.state;
 import static io.actd.persistence.state.TestRequests.bytes;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.state.kv.Txn;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -83,7 +85,7 @@ final class RandomCommands {
     private TxnRequest validTxn(long revision) {
         while (true) {
             var txn = txn(revision, 2);
-            if (RequestChecks.check(txn, 128) == null) return txn;
+            if (Operations.validate(new Txn(txn), 128) == null) return txn;
         }
     }
 

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
@@ -138,9 +140,8 @@ class RangeTest {
         assertEquals(List.of("b", "c", "d"), keys(everything().setRevision(-5)));
         assertEquals(
                 EtcdError.FUTURE_REVISION,
-                errorOf(machine.state()
-                        .reader()
-                        .range(everything().setRevision(8).build())));
+                errorOf(Operations.read(
+                        machine.state(), new Range(everything().setRevision(8).build()))));
     }
 
     @Test
@@ -148,9 +149,8 @@ class RangeTest {
         machine.compact(5);
         assertEquals(
                 EtcdError.COMPACTED,
-                errorOf(machine.state()
-                        .reader()
-                        .range(everything().setRevision(4).build())));
+                errorOf(Operations.read(
+                        machine.state(), new Range(everything().setRevision(4).build()))));
         assertEquals(List.of("a", "b", "c"), keys(everything().setRevision(5)));
         assertEquals(List.of("a", "b", "c", "d"), keys(everything().setRevision(-1)));
     }

@@ -9,6 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.range.RangePages;
+import io.actd.persistence.range.RangeScan;
+import io.actd.persistence.range.ResponseReader;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.persistence.state.kv.Txn;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -52,8 +59,11 @@ class ResponseReaderTest {
                 var state = machine.state();
                 var request = commands.range(state.store().revision());
                 assertEquals(
-                        state.reader().range(request),
-                        inChunks(() -> state.reader().openRange(request, memory), 1 + commands.below(60)),
+                        Operations.read(state, new Range(request)),
+                        inChunks(
+                                () -> Operations.locate(state, new Range(request))
+                                        .open(memory),
+                                1 + commands.below(60)),
                         request::toString);
                 assertEquals(0, memory.usedBytes());
             }
@@ -117,10 +127,14 @@ class ResponseReaderTest {
             var tight = MemoryBudgets.ofHeap(5_000_000).of(MemoryBudgets.Budget.REPLIES);
             assertEquals(
                     Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
-                    inChunks(() -> state.reader().openRange(byValue.build(), tight), 100));
+                    inChunks(
+                            () -> Operations.locate(state, new Range(byValue.build()))
+                                    .open(tight),
+                            100));
             var some = byValue.setLimit(10).setKeysOnly(true).build();
             assertEquals(
-                    state.reader().range(some), inChunks(() -> state.reader().openRange(some, tight), 100));
+                    Operations.read(state, new Range(some)),
+                    inChunks(() -> Operations.locate(state, new Range(some)).open(tight), 100));
             assertEquals(0, tight.usedBytes());
         }
     }
@@ -130,7 +144,9 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var memory = MemoryBudgets.ofHeap(20_000_000).of(MemoryBudgets.Budget.REPLIES);
-            try (var reader = machine.state().reader().openRange(everything().build(), memory)) {
+            try (var reader = Operations.locate(
+                            machine.state(), new Range(everything().build()))
+                    .open(memory)) {
                 assertEquals(
                         EtcdError.TOO_MANY_REQUESTS,
                         assertThrows(RequestException.class, reader::prepare).error());
@@ -143,12 +159,12 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             machine.put("k", LARGE);
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k"))).addSuccess(op(get("k")));
-            assertFalse(machine.state().reader().isLong(txn.build()));
-            assertTrue(machine.state()
-                    .reader()
-                    .isLong(txn.addSuccess(op(get("k")))
+            assertFalse(Operations.isLong(machine.state(), new ReadOnlyTxn(txn.build())));
+            assertTrue(Operations.isLong(
+                    machine.state(),
+                    new ReadOnlyTxn(txn.addSuccess(op(get("k")))
                             .addSuccess(op(get("k")))
-                            .build()));
+                            .build())));
         }
     }
 
@@ -157,11 +173,10 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             var txn = TxnRequest.newBuilder();
             for (int i = 0; i < 128; i++) txn.addSuccess(op(get("k")));
-            assertFalse(machine.state().reader().isLong(txn.build()));
+            assertFalse(Operations.isLong(machine.state(), new ReadOnlyTxn(txn.build())));
             machine.put("k", LARGE);
-            assertEquals(
-                    Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
-                    machine.state().reader().readOnlyTxn(txn.build()));
+            assertFalse(Operations.locate(machine.state(), new ReadOnlyTxn(txn.build()))
+                    .isSmall());
         }
     }
 
@@ -170,9 +185,10 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE);
             machine.delete(deleteAll());
-            assertFalse(machine.state().reader().isLong(everything().build()));
-            assertTrue(
-                    machine.state().reader().isLong(everything().setRevision(4).build()));
+            assertFalse(
+                    Operations.isLong(machine.state(), new Range(everything().build())));
+            assertTrue(Operations.isLong(
+                    machine.state(), new Range(everything().setRevision(4).build())));
         }
     }
 
@@ -182,14 +198,14 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k0")));
-            assertFalse(machine.state()
-                    .reader()
-                    .isLong(txn.clone()
+            assertFalse(Operations.isLong(
+                    machine.state(),
+                    new ReadOnlyTxn(txn.clone()
                             .addSuccess(op(everything().setCountOnly(true)))
-                            .build()));
-            assertTrue(machine.state()
-                    .reader()
-                    .isLong(txn.addSuccess(op(everything())).build()));
+                            .build())));
+            assertTrue(Operations.isLong(
+                    machine.state(),
+                    new ReadOnlyTxn(txn.addSuccess(op(everything())).build())));
         }
     }
 
@@ -197,11 +213,11 @@ class ResponseReaderTest {
     void nestedTxns_haveALimitOnAllTheirOperations() {
         var txn = TxnRequest.newBuilder().addSuccess(op(get("k")));
         for (int depth = 1; depth <= 3; depth++) {
-            assertEquals(null, RequestChecks.check(txn.build(), 128));
+            assertEquals(null, Operations.validate(new Txn(txn.build()), 128));
             var inner = op(txn);
             txn = TxnRequest.newBuilder();
             for (int i = 0; i < 30; i++) txn.addSuccess(inner);
         }
-        assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(txn.build(), 128));
+        assertEquals(EtcdError.TOO_MANY_OPS, Operations.validate(new Txn(txn.build()), 128));
     }
 }

@@ -9,11 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.kv.Search;
+import io.actd.persistence.state.quota.Usage;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
 import io.actd.protocol.extension.UsageRequest;
+import io.actd.protocol.extension.UsageResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +47,7 @@ class SearchTest {
         var pages = new ArrayList<List<String>>();
         do {
             var page = StateMachineFixture.ok(
-                    SearchResponse.class, machine.state().reader().search(request.build()));
+                    SearchResponse.class, Operations.read(machine.state(), new Search(request.build())));
             pages.add(page.getKeysList().stream().map(ByteString::toStringUtf8).toList());
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
@@ -126,7 +131,7 @@ class SearchTest {
                 search("b", "").setPageToken(bytes("a"))))
             assertEquals(
                     EtcdError.INVALID_REQUEST,
-                    StateMachineFixture.errorOf(machine.state().reader().search(request.build())));
+                    StateMachineFixture.errorOf(Operations.read(machine.state(), new Search(request.build()))));
     }
 
     @Tag("soak")
@@ -146,7 +151,9 @@ class SearchTest {
                 .setLimit(200);
         long children = 0;
         do {
-            var page = machine.state().reader().usage(request.build(), () -> false);
+            var page = (UsageResponse) new Usage(request.build(), 0)
+                    .read(machine.state().current(), machine.state().permissions(AuthInfo.MEMBER))
+                    .response();
             assertEquals(1_000_000, page.getTotal().getKeys());
             children += page.getChildrenCount();
             request.setPageToken(page.getNextPageToken());

@@ -12,7 +12,12 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.range.ResponseHeaders;
+import io.actd.persistence.range.ResponseReader;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.state.lease.LeaseView;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmRequest;
@@ -42,10 +47,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** A state machine on an in-memory backend, with its log. */
-final class StateMachineFixture implements AutoCloseable {
-    static final long CLUSTER_ID = 9;
-    static final StateMachine.Options OPTIONS = StateMachine.Options.DEFAULTS;
-    static final ResponseHeaders HEADERS = revision -> ResponseHeader.newBuilder()
+public final class StateMachineFixture implements AutoCloseable {
+    public static final long CLUSTER_ID = 9;
+    public static final StateMachine.Options OPTIONS = StateMachine.Options.DEFAULTS;
+    public static final ResponseHeaders HEADERS = revision -> ResponseHeader.newBuilder()
             .setClusterId(CLUSTER_ID)
             .setMemberId(7)
             .setRaftTerm(3)
@@ -60,11 +65,11 @@ final class StateMachineFixture implements AutoCloseable {
     private final List<ApplyResult> results = new ArrayList<>();
     private StateMachine state;
 
-    StateMachineFixture() {
+    public StateMachineFixture() {
         this(OPTIONS);
     }
 
-    StateMachineFixture(StateMachine.Options options) {
+    public StateMachineFixture(StateMachine.Options options) {
         this.options = options;
         this.state = open();
     }
@@ -81,16 +86,16 @@ final class StateMachineFixture implements AutoCloseable {
         return StateMachine.open(new BufferedBackend(backend, environment.failpoints()), environment, options, HEADERS);
     }
 
-    StateMachine state() {
+    public StateMachine state() {
         return state;
     }
 
-    List<ApplyResult> results() {
+    public List<ApplyResult> results() {
         return results;
     }
 
     /** Appends an entry to the log and applies it. */
-    ApplyResult apply(Entry.Type type, Payload payload) {
+    public ApplyResult apply(Entry.Type type, Payload payload) {
         var entry = new Entry(1, log.size() + 1, type, payload);
         log.add(entry);
         var applied = withKeyValues(state.apply(entry));
@@ -98,9 +103,9 @@ final class StateMachineFixture implements AutoCloseable {
         return applied;
     }
 
-    ApplyResult apply(InternalRaftRequest.Builder command) {
+    public ApplyResult apply(InternalRaftRequest.Builder command) {
         command.setHeader(RequestHeader.newBuilder().setID(log.size() + 100));
-        return apply(Entry.Type.NORMAL, Command.of(command.build()));
+        return apply(Entry.Type.NORMAL, CommandPayload.of(command.build()));
     }
 
     /** Reads a deferred response in chunks of a few bytes, as the client's member does with a large one. */
@@ -124,7 +129,7 @@ final class StateMachineFixture implements AutoCloseable {
      * Reads and closes the reader. The chunks must be the canonical encoding of the response, with the announced
      * length.
      */
-    static Message inChunks(ResponseReader reader, long chunkBytes) {
+    public static Message inChunks(ResponseReader reader, long chunkBytes) {
         try (reader) {
             var whole = reader.readAll();
             long sizeBytes = reader.prepare();
@@ -144,81 +149,81 @@ final class StateMachineFixture implements AutoCloseable {
         }
     }
 
-    ApplyResult change(byte[] confChange) {
+    public ApplyResult change(byte[] confChange) {
         return apply(Entry.Type.CONF_CHANGE, Payload.of(confChange));
     }
 
-    PutResponse put(PutRequest.Builder put) {
+    public PutResponse put(PutRequest.Builder put) {
         return ok(PutResponse.class, apply(command().setPut(put)));
     }
 
-    PutResponse put(String key, String value) {
+    public PutResponse put(String key, String value) {
         return put(TestRequests.put(key, value));
     }
 
-    DeleteRangeResponse delete(DeleteRangeRequest.Builder delete) {
+    public DeleteRangeResponse delete(DeleteRangeRequest.Builder delete) {
         return ok(DeleteRangeResponse.class, apply(command().setDeleteRange(delete)));
     }
 
-    TxnResponse txn(TxnRequest.Builder txn) {
+    public TxnResponse txn(TxnRequest.Builder txn) {
         return ok(TxnResponse.class, apply(command().setTxn(txn)));
     }
 
-    CompactionResponse compact(long revision) {
+    public CompactionResponse compact(long revision) {
         return ok(
                 CompactionResponse.class,
                 apply(command().setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
     }
 
-    LeaseGrantResponse grant(long leaseId, long ttlSeconds) {
+    public LeaseGrantResponse grant(long leaseId, long ttlSeconds) {
         return ok(LeaseGrantResponse.class, apply(grantCommand(leaseId, ttlSeconds)));
     }
 
-    LeaseRevokeResponse revoke(long leaseId) {
+    public LeaseRevokeResponse revoke(long leaseId) {
         return ok(LeaseRevokeResponse.class, apply(revokeCommand(leaseId)));
     }
 
-    AlarmResponse alarm(AlarmRequest.Builder alarm) {
+    public AlarmResponse alarm(AlarmRequest.Builder alarm) {
         return ok(AlarmResponse.class, apply(command().setAlarm(alarm)));
     }
 
-    static List<ByteString> keysOf(LeaseView leases, long leaseId) {
+    public static List<ByteString> keysOf(LeaseView leases, long leaseId) {
         var keys = new ArrayList<ByteString>();
         leases.keysOf(leaseId).forEach(keys::add);
         return keys;
     }
 
-    static InternalRaftRequest.Builder command() {
+    public static InternalRaftRequest.Builder command() {
         return InternalRaftRequest.newBuilder();
     }
 
-    static InternalRaftRequest.Builder grantCommand(long leaseId, long ttlSeconds) {
+    public static InternalRaftRequest.Builder grantCommand(long leaseId, long ttlSeconds) {
         return command()
                 .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds));
     }
 
-    static InternalRaftRequest.Builder revokeCommand(long leaseId) {
+    public static InternalRaftRequest.Builder revokeCommand(long leaseId) {
         return command().setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId));
     }
 
-    RangeResponse range(RangeRequest.Builder range) {
-        return ok(RangeResponse.class, state.reader().range(range.build()));
+    public RangeResponse range(RangeRequest.Builder range) {
+        return ok(RangeResponse.class, Operations.read(state, new Range(range.build())));
     }
 
-    static <M extends Message> M ok(Class<M> type, ApplyResult applied) {
+    public static <M extends Message> M ok(Class<M> type, ApplyResult applied) {
         return ok(type, outcome(applied));
     }
 
-    static <M extends Message> M ok(Class<M> type, Outcome outcome) {
+    public static <M extends Message> M ok(Class<M> type, Outcome outcome) {
         return assertInstanceOf(
                 type, assertInstanceOf(Outcome.Success.class, outcome).response());
     }
 
-    static EtcdError errorOf(ApplyResult applied) {
+    public static EtcdError errorOf(ApplyResult applied) {
         return errorOf(outcome(applied));
     }
 
-    static EtcdError errorOf(Outcome outcome) {
+    public static EtcdError errorOf(Outcome outcome) {
         return assertInstanceOf(Outcome.Failure.class, outcome).error();
     }
 
@@ -226,13 +231,13 @@ final class StateMachineFixture implements AutoCloseable {
         return assertInstanceOf(Outcome.class, applied.outcome());
     }
 
-    void flush() {
+    public void flush() {
         var flush = state.beginFlush();
         if (flush != null) flush.run();
     }
 
     /** Runs the physical part of accepted compactions, as the applier would after a flush. */
-    void removeCompacted() {
+    public void removeCompacted() {
         flush();
         for (var run = state.store().compactionRun();
                 run != null;
@@ -242,7 +247,7 @@ final class StateMachineFixture implements AutoCloseable {
     }
 
     /** Loses the unflushed state, reopens, and replays the rest of the log. Returns the results of the replay. */
-    List<ApplyResult> crash() {
+    public List<ApplyResult> crash() {
         backend.crash();
         state = open();
         var repeated = new ArrayList<ApplyResult>();
@@ -258,7 +263,7 @@ final class StateMachineFixture implements AutoCloseable {
     }
 
     /** Closes and opens again. */
-    void reopen() {
+    public void reopen() {
         state.close();
         backend.reopen();
         state = open();

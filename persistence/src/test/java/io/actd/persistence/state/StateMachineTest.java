@@ -11,6 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.state.cluster.ConfChanges;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.persistence.state.lease.LeaseView;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
@@ -53,10 +59,11 @@ class StateMachineTest {
         machine.apply(command().setPut(put("k", "v")));
         machine.reopen(); // empties the record cache
         machine.state().close();
-        assertEquals(EtcdError.STOPPED, errorOf(machine.state().reader().range(get("k").build())));
-        assertEquals(
-                EtcdError.STOPPED,
-                errorOf(machine.state().reader().readOnlyTxn(txn(op(get("k"))).build())));
+        assertThrows(BackendClosedException.class, () -> Operations.read(machine.state(), new Range(get("k").build())));
+        assertThrows(
+                BackendClosedException.class,
+                () -> Operations.read(
+                        machine.state(), new ReadOnlyTxn(txn(op(get("k"))).build())));
         assertEquals(EtcdError.STOPPED, errorOf(machine.state().maintenance().hash()));
     }
 
@@ -86,7 +93,7 @@ class StateMachineTest {
                 5,
                 machine.apply(Entry.Type.NORMAL, Payload.of(old.toByteArray())).requestId());
         var nobody = InternalRaftRequest.newBuilder().setPut(put("a", "1")).build();
-        assertNull(machine.apply(Entry.Type.NORMAL, Command.of(nobody)).outcome());
+        assertNull(machine.apply(Entry.Type.NORMAL, CommandPayload.of(nobody)).outcome());
         assertEquals(4, machine.state().store().revision());
     }
 
@@ -132,7 +139,7 @@ class StateMachineTest {
                 assertEquals(model.revision(), applied.events().revision(), at);
             }
             var range = commands.range(model.revision());
-            assertEquals(model.read(range), machine.state().reader().range(range), at + " then " + range);
+            assertEquals(model.read(range), Operations.read(machine.state(), new Range(range)), at + " then " + range);
             if (commands.below(50) == 0) machine.flush();
             if (applied.compacted() && commands.below(2) == 0) machine.removeCompacted();
             if (commands.below(300) == 0) machine.reopen();

@@ -12,69 +12,69 @@ import io.actd.protocol.api.TxnRequest;
 import java.util.List;
 
 /** Shorthands for building requests. */
-final class TestRequests {
-    static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
+public final class TestRequests {
+    public static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 
     private TestRequests() {}
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    static PutRequest.Builder put(String key, String value) {
+    public static PutRequest.Builder put(String key, String value) {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
     }
 
-    static RangeRequest.Builder get(String key) {
+    public static RangeRequest.Builder get(String key) {
         return RangeRequest.newBuilder().setKey(bytes(key));
     }
 
-    static RangeRequest.Builder range(String key, String end) {
+    public static RangeRequest.Builder range(String key, String end) {
         return get(key).setRangeEnd(bytes(end));
     }
 
-    static RangeRequest.Builder everything() {
+    public static RangeRequest.Builder everything() {
         return RangeRequest.newBuilder().setKey(OPEN_END).setRangeEnd(OPEN_END);
     }
 
-    static DeleteRangeRequest.Builder delete(String key) {
+    public static DeleteRangeRequest.Builder delete(String key) {
         return DeleteRangeRequest.newBuilder().setKey(bytes(key));
     }
 
-    static DeleteRangeRequest.Builder delete(String key, String end) {
+    public static DeleteRangeRequest.Builder delete(String key, String end) {
         return delete(key).setRangeEnd(bytes(end));
     }
 
-    static RequestOp op(PutRequest.Builder put) {
+    public static RequestOp op(PutRequest.Builder put) {
         return RequestOp.newBuilder().setRequestPut(put).build();
     }
 
-    static RequestOp op(RangeRequest.Builder range) {
+    public static RequestOp op(RangeRequest.Builder range) {
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
-    static RequestOp op(DeleteRangeRequest.Builder delete) {
+    public static RequestOp op(DeleteRangeRequest.Builder delete) {
         return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
     }
 
-    static RequestOp op(TxnRequest.Builder txn) {
+    public static RequestOp op(TxnRequest.Builder txn) {
         return RequestOp.newBuilder().setRequestTxn(txn).build();
     }
 
     /** A txn without compares: only its success branch counts. */
-    static TxnRequest.Builder txn(RequestOp... success) {
+    public static TxnRequest.Builder txn(RequestOp... success) {
         return TxnRequest.newBuilder().addAllSuccess(List.of(success));
     }
 
-    static Compare.Builder compare(String key, CompareTarget target, CompareResult result) {
+    public static Compare.Builder compare(String key, CompareTarget target, CompareResult result) {
         return Compare.newBuilder().setKey(bytes(key)).setTarget(target).setResult(result);
     }
 
-    static Compare.Builder absent(String key) {
+    public static Compare.Builder absent(String key) {
         return compare(key, CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(0);
     }
 
-    static Compare.Builder valueIs(String key, String value) {
+    public static Compare.Builder valueIs(String key, String value) {
         return compare(key, CompareTarget.VALUE, CompareResult.EQUAL).setValue(bytes(value));
     }
 }

@@ -18,6 +18,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.Compare.CompareResult;
@@ -303,7 +305,7 @@ class TxnTest {
                 .addSuccess(op(get("a").setRevision(2)))
                 .addSuccess(op(get("a")));
         var response = StateMachineFixture.ok(
-                TxnResponse.class, machine.state().reader().readOnlyTxn(read.build()));
+                TxnResponse.class, Operations.read(machine.state(), new ReadOnlyTxn(read.build())));
         assertTrue(response.getSucceeded());
         assertEquals(StateMachineFixture.HEADERS.at(3), response.getHeader());
         assertEquals(
@@ -316,15 +318,15 @@ class TxnTest {
                 response.getResponses(1).getResponseRange().getKvs(0).getValue());
         assertEquals(
                 EtcdError.FUTURE_REVISION,
-                errorOf(machine.state()
-                        .reader()
-                        .readOnlyTxn(txn(op(get("a").setRevision(4))).build())));
+                errorOf(Operations.read(
+                        machine.state(),
+                        new ReadOnlyTxn(txn(op(get("a").setRevision(4))).build()))));
         machine.compact(3);
         assertEquals(
                 EtcdError.COMPACTED,
-                errorOf(machine.state()
-                        .reader()
-                        .readOnlyTxn(txn(op(get("a").setRevision(2))).build())));
+                errorOf(Operations.read(
+                        machine.state(),
+                        new ReadOnlyTxn(txn(op(get("a").setRevision(2))).build()))));
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
@@ -105,7 +106,7 @@ class UpgradeTest {
     void clusterVersionOfTheFirstRelease_allowsOnlyItsFeatures() {
         var first = ServerVersion.parse("3.7.0+7.actd-0.1.0");
         assertEquals(
-                List.of(Feature.EXTENSIONS),
+                List.of(Feature.ETCD, Feature.EXTENSIONS),
                 Stream.of(Feature.values()).filter(first::has).toList());
     }
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.quota.Usage;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
@@ -35,7 +37,9 @@ class UsageTest {
     }
 
     private UsageResponse usage(UsageRequest.Builder request) {
-        return machine.state().reader().usage(request.build(), () -> false);
+        return (UsageResponse) new Usage(request.build(), 0)
+                .read(machine.state().current(), machine.state().permissions(AuthInfo.MEMBER))
+                .response();
     }
 
     private static List<String> names(List<PrefixUsage> usages) {
@@ -74,9 +78,8 @@ class UsageTest {
     @Test
     void passedDeadline_stopsTheScan() {
         machine.put("a", "");
-        assertThrows(
-                RequestException.class,
-                () -> machine.state().reader().usage(UsageRequest.getDefaultInstance(), () -> true));
+        assertThrows(RequestException.class, () -> new Usage(UsageRequest.getDefaultInstance(), System.nanoTime() - 1)
+                .read(machine.state().current(), machine.state().permissions(AuthInfo.MEMBER)));
     }
 
     @ParameterizedTest

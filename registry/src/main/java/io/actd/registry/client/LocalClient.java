@@ -9,7 +9,8 @@ import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.ReadRevision;
-import io.actd.persistence.state.Command;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.kv.Txn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -65,14 +66,15 @@ public final class LocalClient {
     /** Runs a Txn that only the leader of this term may append. */
     public CompletionStage<TxnResponse> txn(long term, TxnRequest txn) {
         var request = InternalRaftRequest.newBuilder()
-                .setHeader(Command.internalHeader(member.nextRequestId()))
+                .setHeader(CommandPayload.internalHeader(member.nextRequestId()))
                 .setUnixMillis(member.state().proposalMillis())
                 .setTxn(txn)
                 .build();
         var outcome = new CompletableFuture<Outcome>();
         // A rejected entry would still fill the WAL.
-        if (member.state().isBlockedByNoSpaceAlarm(request)) outcome.complete(Outcome.failure(EtcdError.NO_SPACE));
-        else member.proposeInTerm(term, Command.of(request), outcome::complete);
+        if (member.state().alarms().check(new Txn(txn).policy().blockedBy()) == EtcdError.NO_SPACE)
+            outcome.complete(Outcome.failure(EtcdError.NO_SPACE));
+        else member.proposeInTerm(term, CommandPayload.of(request), outcome::complete);
         return outcome.thenApply(result -> switch (result) {
             case Outcome.Success success -> (TxnResponse) success.response();
             case Outcome.Failure failure -> throw new RequestException(failure.error());

@@ -1,8 +1,9 @@
 package io.actd.simulation;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
@@ -95,8 +96,8 @@ final class FinalChecks {
     /** Finds keys that outlived their lease (spec L-4). */
     private static List<String> orphanedLeaseKeys(String name, StateMachine state) {
         var allKeys = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
-        if (!(state.reader().range(allKeys.build()) instanceof Outcome.Success ok)) return List.of();
-        return ((RangeResponse) ok.response())
+        return ((RangeResponse) DeferredResponse.ofRange(state.store(), allKeys.build(), state.current()::header)
+                        .readAll())
                 .getKvsList().stream()
                         .filter(keyValue -> keyValue.getLease() != 0)
                         .filter(keyValue -> state.leases().find(keyValue.getLease()) == null)

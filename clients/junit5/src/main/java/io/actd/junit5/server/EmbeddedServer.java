@@ -11,7 +11,7 @@ import io.actd.node.server.NodeExit;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;

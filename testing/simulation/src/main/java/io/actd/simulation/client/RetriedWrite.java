@@ -1,8 +1,9 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.persistence.state.RequestChecks;
-import io.actd.persistence.state.RequestFingerprint;
+import io.actd.persistence.state.Commands;
+import io.actd.persistence.state.deduplication.RequestFingerprint;
+import io.actd.persistence.state.kv.ReadOnlyTxn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -10,6 +11,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.testkit.check.Operation;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +36,12 @@ final class RetriedWrite {
         switch (request) {
             case PutRequest put -> command.setPut(put);
             case DeleteRangeRequest delete -> command.setDeleteRange(delete);
-            case TxnRequest txn when !RequestChecks.isReadOnly(txn) -> command.setTxn(txn);
+            case TxnRequest txn when !ReadOnlyTxn.accepts(txn) -> command.setTxn(txn);
             default -> {
                 return null;
             }
         }
-        var fingerprint = RequestFingerprint.of(id, command.build());
+        var fingerprint = RequestFingerprint.of(id, Objects.requireNonNull(Commands.decode(command.build())));
         return new RetriedWrite(
                 command.setClientRequestId(fingerprint.toBytes()).build(), onViolation);
     }

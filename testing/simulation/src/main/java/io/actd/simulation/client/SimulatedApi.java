@@ -4,12 +4,16 @@ import com.google.protobuf.Message;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.MemberApi;
-import io.actd.persistence.state.AuthInfo;
-import io.actd.persistence.state.Command;
-import io.actd.persistence.state.RequestChecks;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Query;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.state.kv.ReadOnlyTxn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -23,6 +27,7 @@ import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.UndoRequest;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Executes requests as the API layer does after its checks, but without a network. Runs in the member's process. */
@@ -32,15 +37,14 @@ final class SimulatedApi {
     static void serve(MemberApi member, Message request, ResponseCallback callback) {
         switch (request) {
             case RangeRequest range -> {
-                if (range.getSerializable())
-                    callback.complete(member.state().reader().range(range));
-                else read(member, () -> member.state().reader().range(range), callback);
+                if (range.getSerializable()) callback.complete(query(member, new Range(range), AuthInfo.MEMBER));
+                else read(member, () -> query(member, new Range(range), AuthInfo.MEMBER), callback);
             }
             case TxnRequest txn
-            when RequestChecks.isReadOnly(txn) -> {
-                if (RequestChecks.isSerializable(txn))
-                    callback.complete(member.state().reader().readOnlyTxn(txn));
-                else read(member, () -> member.state().reader().readOnlyTxn(txn), callback);
+            when ReadOnlyTxn.accepts(txn) -> {
+                if (new ReadOnlyTxn(txn).policy().consistency() == Query.Consistency.SERIALIZABLE)
+                    callback.complete(query(member, new ReadOnlyTxn(txn), AuthInfo.MEMBER));
+                else read(member, () -> query(member, new ReadOnlyTxn(txn), AuthInfo.MEMBER), callback);
             }
             case TxnRequest txn -> write(member, command(member).setTxn(txn), callback);
             case PutRequest put -> write(member, command(member).setPut(put), callback);
@@ -76,7 +80,7 @@ final class SimulatedApi {
     }
 
     private static InternalRaftRequest.Builder command(MemberApi member) {
-        return InternalRaftRequest.newBuilder().setHeader(Command.internalHeader(member.nextRequestId()));
+        return InternalRaftRequest.newBuilder().setHeader(CommandPayload.internalHeader(member.nextRequestId()));
     }
 
     private static void putWithOptions(MemberApi member, InternalRaftRequest put, ResponseCallback callback) {
@@ -97,8 +101,7 @@ final class SimulatedApi {
                     member,
                     () -> {
                         var authInfo = new AuthInfo(user, state.auth().revision());
-                        var error = state.checks(authInfo).checkRead(request.getRange());
-                        return error == null ? state.reader().range(request.getRange()) : Outcome.failure(error);
+                        return query(member, new Range(request.getRange()), authInfo);
                     },
                     callback);
         } else {
@@ -112,7 +115,7 @@ final class SimulatedApi {
 
     private static void write(MemberApi member, InternalRaftRequest.Builder request, ResponseCallback callback) {
         member.propose(
-                Command.of(
+                CommandPayload.of(
                         request.setUnixMillis(member.state().proposalMillis()).build()),
                 callback);
     }
@@ -129,5 +132,19 @@ final class SimulatedApi {
                 callback.complete(Outcome.failure(error));
             }
         });
+    }
+
+    private static Outcome query(MemberApi member, Query query, AuthInfo user) {
+        try {
+            var caller = member.state().permissions(user);
+            query.authorize(caller, member.state().current());
+            return Outcome.success(member.state().read(state -> Objects.requireNonNull(
+                            query.read(state, caller).deferred())
+                    .readAll()));
+        } catch (RequestException e) {
+            return e.toFailure();
+        } catch (BackendClosedException e) {
+            return Outcome.failure(EtcdError.STOPPED);
+        }
     }
 }

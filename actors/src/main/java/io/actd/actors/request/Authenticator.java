@@ -1,0 +1,89 @@
+package io.actd.actors.request;
+
+import com.google.common.base.Suppliers;
+import com.google.common.primitives.Longs;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.request.Caller.Credentials;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.state.auth.AuthChecks;
+import io.actd.persistence.state.auth.AuthState;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the user behind a caller's credentials, in the applied state (spec ). Thread-safe. */
+record Authenticator(ReadApi member, AuthConfig config) {
+    /** Returns the identity of the caller, or null if this member does not currently accept its token (spec A-19). */
+    private @Nullable AuthInfo find(Caller caller, AuthState auth) {
+        return switch (caller.credentials()) {
+            case Credentials.Trusted(var user) ->
+                user.equals(AuthInfo.MEMBER) || user.equals(AuthInfo.ANONYMOUS)
+                        ? user
+                        : new AuthInfo(user.user(), auth.revision());
+            case Credentials.Presented(var token, var commonName) -> {
+                if (!auth.enabled()) yield AuthInfo.ANONYMOUS;
+                if (token != null) yield findBearer(token, auth);
+                var name = config.clientCertAuth() ? commonName.get() : null;
+                yield name == null ? AuthInfo.ANONYMOUS : new AuthInfo(name, auth.revision());
+            }
+        };
+    }
+
+    private @Nullable AuthInfo findBearer(String token, AuthState auth) {
+        if (config.tokens() instanceof TokenProvider.Simple(var ttl)) {
+            var user = member.state().tokens().use(token, ttl);
+            return user == null ? null : new AuthInfo(user, auth.revision());
+        }
+        var claims = claims(token);
+        return claims == null ? null : claims.identityIn(auth);
+    }
+
+    private @Nullable JwtClaims claims(@Nullable String token) {
+        return token != null && config.tokens() instanceof TokenProvider.Jwt jwt ? jwt.verify(token) : null;
+    }
+
+    private static @Nullable String token(Caller caller) {
+        return caller.credentials() instanceof Credentials.Presented presented ? presented.token() : null;
+    }
+
+    /** Returns the identity of the caller, or throws. A genuine JWT fails with the error that etcd gives on key access. */
+    AuthInfo identify(Caller caller, AuthState auth) {
+        var identity = find(caller, auth);
+        if (identity != null) return identity;
+        throw new RequestException(
+                claims(token(caller)) == null ? EtcdError.INVALID_AUTH_TOKEN : EtcdError.AUTH_OLD_REVISION);
+    }
+
+    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
+    @Nullable
+    String userName(Caller caller) {
+        var identity = find(caller, member.state().auth());
+        if (identity == null) return null;
+        return identity.user().isEmpty() && caller.credentials() instanceof Credentials.Presented presented
+                ? presented.commonName().get()
+                : identity.user();
+    }
+
+    /** Returns the caller's current permissions. The token is validated only if they are used. */
+    AuthChecks permissions(Caller caller, boolean bypassesLog) {
+        var auth = member.state().auth();
+        return new AuthChecks(
+                auth,
+                Suppliers.memoize(() -> identify(caller, auth)),
+                member.state().leases(),
+                bypassesLog);
+    }
+
+    /** Whether the token may have been issued by a member that has applied more entries than this one. */
+    boolean isTokenAhead(Caller caller) {
+        var token = token(caller);
+        var auth = member.state().auth();
+        if (token == null || !auth.enabled()) return false;
+        if (config.tokens() instanceof TokenProvider.Simple) {
+            var index = Longs.tryParse(token.substring(token.lastIndexOf('.') + 1)); // of its entry in the log
+            return index != null && index > member.state().appliedIndex();
+        }
+        var claims = claims(token);
+        return claims != null && Long.compareUnsigned(claims.login().authRevision(), auth.revision()) > 0;
+    }
+}

@@ -1,0 +1,266 @@
+package io.actd.actors.request;
+
+import com.google.protobuf.Message;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Operation;
+import io.actd.persistence.operation.Operation.Consistency;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.State;
+import io.actd.persistence.state.auth.AuthChecks;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.RequestId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation in progress, and what it may use. An operation that another one has started shares the lifetime, the priority and
+ * the trace of the client's call. Thread-safe.
+ *
+ * <p>A deadline sets no timer: the member responds to everything within its request timeout (spec OP-61), and clients enforce
+ * their own deadlines. {@link #markBlocking} changes that.
+ */
+public final class Call {
+    /** Spec W-29. */
+    private static final int CHECKS_WITHOUT_LEADER = 3;
+
+    final Operation operation;
+    final Operation.Policy policy;
+    /** The client's call, which may be this one. */
+    final Call root;
+    /** Completes with the response of the client's call, with null if that was a stream, or with an {@link RpcException}. */
+    final CompletableFuture<@Nullable Message> outcome;
+    /** Accounts for the request while any step refers to it. */
+    final MemoryBudgets.Reservation requestMemory;
+
+    private final RequestProcessor processor;
+    private final Caller caller;
+
+    // Each is set by one step, and read by later ones.
+    RequestMetrics.@Nullable Trace trace;
+    /** The only term in which this member may append the command, as its leader; 0 for any. */
+    long term;
+
+    private @Nullable AuthChecks permissions;
+
+    Call(RequestProcessor processor, Operation operation, Caller caller, @Nullable Call root) {
+        this.processor = processor;
+        this.operation = operation;
+        this.policy = operation.policy();
+        this.caller = caller;
+        this.root = root == null ? this : root;
+        this.outcome = root == null ? new CompletableFuture<>() : root.outcome;
+        this.requestMemory = memory(Budget.CALLS).reserve();
+    }
+
+    /** Returns the client and its metadata. */
+    public Caller caller() {
+        return caller;
+    }
+
+    /** Returns the member that serves the call. */
+    public MemberApi member() {
+        return processor.member;
+    }
+
+    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
+    public State state() {
+        return member().state().current();
+    }
+
+    /** Returns the processor, for its settings and for what all calls share. */
+    public RequestProcessor processor() {
+        return processor;
+    }
+
+    /** Returns the caller's share of a memory budget. */
+    public MemoryBudgets.Share memory(Budget budget) {
+        return caller.memory(budget, member().memory());
+    }
+
+    /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
+    public Permissions permissions() {
+        var checked = permissions;
+        if (checked != null && checked.auth() == member().state().auth()) return checked;
+        // As in etcd, only a watch accepts a token from a later state, such as one that a restore has undone.
+        checked = processor.authenticator.permissions(caller, policy.audit() == Operation.AuditKind.READ);
+        if (checked.auth().enabled()) operation.authorize(checked, state());
+        permissions = checked;
+        return checked;
+    }
+
+    /** Throws {@link RequestException} unless the caller may make this request now. */
+    public void authorize(Operation other) {
+        new Call(processor, other, caller, root).permissions();
+    }
+
+    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
+    public CompletableFuture<?> awaitToken() {
+        return processor.authenticator.isTokenAhead(caller) ? awaitReadIndex(Consistency.LINEARIZABLE) : Stages.DONE;
+    }
+
+    /** Completes once everything committed before is applied here (spec RG-1). It tries again once if the leader changes. */
+    CompletableFuture<?> awaitReadIndex(Consistency consistency) {
+        var ready = new CompletableFuture<Done>();
+        member().linearizableRead(new ReadTask() {
+            private boolean retried;
+
+            @Override
+            public void run() {
+                ready.complete(Done.getInstance());
+            }
+
+            @Override
+            public void reject(EtcdError error) {
+                if (error == EtcdError.LEADER_CHANGED && !retried) {
+                    retried = true;
+                    member().linearizableRead(this);
+                    return;
+                }
+                boolean likeWrite = consistency == Consistency.REPLICATED
+                        && error == EtcdError.TIMEOUT
+                        && !member().status().hasLeader();
+                ready.completeExceptionally(new RequestException(likeWrite ? EtcdError.DEADLINE_EXCEEDED : error));
+            }
+        });
+        return ready;
+    }
+
+    /**
+     * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may run on the
+     * applier's thread, and must not block.
+     */
+    public <R extends Message> CompletableFuture<R> execute(Operation other, Class<R> responseType) {
+        return execute(other, caller, responseType);
+    }
+
+    /** Like {@link #execute(Operation, Class)}, for a user whose token need not be valid any more. */
+    public <R extends Message> CompletableFuture<R> executeAs(AuthInfo user, Operation other, Class<R> responseType) {
+        return execute(other, Caller.of(caller.origin(), new Caller.Credentials.Trusted(user)), responseType);
+    }
+
+    private <R extends Message> CompletableFuture<R> execute(Operation other, Caller as, Class<R> responseType) {
+        return processor
+                .process(new Call(processor, other, as, root))
+                .thenApply(body -> RequestProcessor.small(body, responseType));
+    }
+
+    /** Adapts a request to the member's actors, which respond to a callback. */
+    public static <R extends Message> CompletableFuture<R> ask(
+            Consumer<ResponseCallback> request, Class<R> responseType) {
+        var response = new CompletableFuture<R>();
+        request.accept(outcome -> {
+            switch (outcome) {
+                case Outcome.Success(var message) -> response.complete(responseType.cast(message));
+                case Outcome.Failure(var error, var detail) ->
+                    response.completeExceptionally(new RequestException(error, detail));
+            }
+        });
+        return response;
+    }
+
+    /** Runs the action when the client's call has ended, in whatever way. */
+    public void onClose(Runnable action) {
+        outcome.handle((response, failure) -> {
+            action.run();
+            return null;
+        });
+    }
+
+    /**
+     * Declares that the call may wait indefinitely, and has reserved its memory in a {@link CallBudget}. From now on it fails if
+     * its client goes away, or for the same reasons as an endless stream; {@code onFailure} then runs.
+     */
+    public void markBlocking(Runnable onFailure) {
+        requestMemory.close();
+        outcome.whenComplete((response, failure) -> {
+            if (failure != null) onFailure.run();
+        });
+        var cancelled = caller.origin().cancelled();
+        if (cancelled != null) cancelled.thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
+        startTimers();
+        processor.failOnStop(this);
+    }
+
+    /** Fails the call at its deadline, and if the caller requires a leader and consecutive checks find none (spec W-29). */
+    void startTimers() {
+        var scheduler = processor.system.scheduler();
+        var executor = processor.system.executionContext();
+        if (caller.deadlineNanos() != 0) {
+            var remaining = Duration.ofNanos(Math.max(0, remainingNanos()));
+            onClose(scheduler.scheduleOnce(remaining, () -> fail(EtcdError.DEADLINE_EXCEEDED), executor)::cancel);
+        }
+        if (!caller.requireLeader()) return;
+        var withoutLeader = new AtomicInteger();
+        Runnable check = () -> {
+            if (member().status().hasLeader()) withoutLeader.set(0);
+            else if (withoutLeader.incrementAndGet() >= CHECKS_WITHOUT_LEADER) fail(EtcdError.NO_LEADER);
+        };
+        var interval = processor.settings().electionTimeout();
+        onClose(scheduler.scheduleWithFixedDelay(interval, interval, check, executor)::cancel);
+    }
+
+    /** The request ID, if the client has sent one and this is its command, for which it counts. */
+    @Nullable
+    RequestId requestId() {
+        var text = caller.requestId();
+        if (text == null || root != this || policy.idempotence() != Operation.Idempotence.DEDUPLICATED) return null;
+        var id = RequestId.parse(text);
+        EtcdError.REQUEST_ID_INVALID.throwIf(id == null);
+        return id;
+    }
+
+    /** What all members must support. */
+    Feature feature() {
+        boolean hasId = caller.requestId() != null && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
+        return hasId && policy.feature() == Feature.ETCD ? Feature.EXTENSIONS : policy.feature();
+    }
+
+    /** The time until the deadline, which is negative once it has passed. */
+    long remainingNanos() {
+        return caller.deadlineNanos() == 0
+                ? Long.MAX_VALUE
+                : caller.deadlineNanos() - state().clock().nanoTime();
+    }
+
+    /** Throws if nobody waits for the response any more. */
+    void requireWaitingClient() {
+        EtcdError.DEADLINE_EXCEEDED.throwIf(remainingNanos() < 0);
+        var cancelled = caller.origin().cancelled();
+        if (outcome.isDone() || (cancelled != null && cancelled.isDone()))
+            throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
+    }
+
+    void fail(EtcdError error) {
+        fail(new RpcException(error));
+    }
+
+    /** Ends the client's call at once, unless it has ended. The operation may still be running. */
+    void fail(RpcException failure) {
+        outcome.completeExceptionally(failure);
+    }
+
+    ResponseBody body(Message response) {
+        return new MessageBody(response, memory(Budget.REPLIES).reserve());
+    }
+
+    /** Maps a failure to send the response. After a write, any other error would imply that it was not applied. */
+    Function<Throwable, RpcException> responseErrors() {
+        Function<Throwable, RpcException> logged = RpcException::of;
+        return policy.idempotence() == Operation.Idempotence.READ_ONLY
+                ? logged
+                : logged.andThen(cause -> new RpcException(EtcdError.RESPONSE_DROPPED));
+    }
+}

@@ -1,0 +1,37 @@
+package io.actd.actors.request;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member at one moment, for its health and version endpoints and for the headers of errors.
+ *
+ * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
+ */
+public record MemberInfo(
+        long revision,
+        long compactedRevision,
+        boolean hasLeader,
+        boolean isLearner,
+        boolean isCorrupt,
+        boolean authEnabled,
+        List<AlarmMember> alarms,
+        @Nullable String clusterVersion,
+        @Nullable String storageVersion) {
+    static MemberInfo of(ReadApi member) {
+        var state = member.state();
+        return new MemberInfo(
+                state.store().revision(),
+                state.store().compactedRevision(),
+                member.status().hasLeader(),
+                member.isLearner(),
+                state.isCorrupt(),
+                state.auth().enabled(),
+                state.alarms().active(AlarmType.NONE),
+                state.members().clusterVersion(),
+                state.members().storageVersion());
+    }
+}

@@ -1,0 +1,234 @@
+package io.actd.actors.request;
+
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.maintenance.NoSpaceAlarm;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.operation.Command;
+import io.actd.persistence.operation.Operation;
+import io.actd.persistence.operation.Operation.Cost;
+import io.actd.persistence.operation.Operation.Priority;
+import io.actd.persistence.operation.Operation.Work;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.range.DeferredResponse;
+import io.actd.persistence.range.ResponseReader;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.deduplication.RequestFingerprint;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.RequestHeader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Admits valid and authorized commands to the log. Space and heap must be checked here, because applying an entry may not depend
+ * on a member's disk or heap. Thread-safe.
+ */
+final class Proposer {
+    private static final int AUTH_ATTEMPTS = 10;
+
+    private final MemberApi member;
+    private final RequestLimits limits;
+    private final Executor encoding;
+    private final AtomicLong pendingStateBytes = new AtomicLong();
+    private final AtomicLong pendingAuthBytes = new AtomicLong();
+
+    /** Completes when the alarm that is being raised is active. Guarded by this. */
+    private CompletableFuture<?> raisingAlarm = Stages.DONE;
+
+    /** @param encoding reads the key-values of small responses, to keep that work off the applier */
+    Proposer(MemberApi member, RequestLimits limits, Executor encoding) {
+        this.member = member;
+        this.limits = limits;
+        this.encoding = encoding;
+    }
+
+    CompletableFuture<ResponseBody> propose(Command command, Call call) {
+        boolean sheds = call.root.policy.priority().compareTo(Priority.NORMAL) >= 0;
+        EtcdError.TOO_MANY_REQUESTS.throwIf(sheds && member.isCongested());
+        var work = call.policy.priority() == Priority.BULK ? Work.PAGE : Work.LOOKUP;
+        return call.processor().schedule(call, work, () -> new Proposal(command, call, 1).admit());
+    }
+
+    /** Spec L-1. */
+    private long newLeaseId() {
+        long id = member.nextRequestId() & Long.MAX_VALUE;
+        return id == 0 ? newLeaseId() : id;
+    }
+
+    private long freeHeapBytes(Cost cost) {
+        var share = member.memory().of(cost.budget());
+        return share.limitBytes() - share.usedBytes();
+    }
+
+    private boolean exceedsHeap(Cost cost) {
+        return cost.heapBytes() > 0 && cost.heapBytes() > freeHeapBytes(cost);
+    }
+
+    private AtomicLong pendingBytes(Cost cost) {
+        return cost.budget() == Budget.STATE ? pendingStateBytes : pendingAuthBytes;
+    }
+
+    private synchronized CompletableFuture<?> raiseAlarm(Cost cost) {
+        if (raisingAlarm.isDone() && !member.state().alarms().any(AlarmType.NOSPACE)) {
+            if (exceedsHeap(cost)) NoSpaceAlarm.logHeapFull(member);
+            var raised = new CompletableFuture<Outcome>();
+            raisingAlarm = raised;
+            member.propose(NoSpaceAlarm.of(member, member), raised::complete);
+        }
+        return raisingAlarm;
+    }
+
+    /** One attempt to get a command applied. */
+    private final class Proposal implements ResponseCallback {
+        private final Command asSent;
+        private final Command command;
+        private final Call call;
+        private final int attempt;
+        private final InternalRaftRequest entry;
+        private final CompletableFuture<ResponseBody> response = new CompletableFuture<>();
+        private Cost cost = Cost.LOOKUP;
+
+        Proposal(Command asSent, Call call, int attempt) {
+            this.asSent = asSent;
+            this.command =
+                    asSent.withLease(Proposer.this::newLeaseId, member.state().minLeaseTtlSeconds());
+            this.call = call;
+            this.attempt = attempt;
+            var user = call.permissions().identity();
+            var built = InternalRaftRequest.newBuilder()
+                    .setHeader(RequestHeader.newBuilder()
+                            .setID(member.nextRequestId())
+                            .setUsername(user.user())
+                            .setAuthRevision(user.authRevision()))
+                    .setUnixMillis(member.state().proposalMillis());
+            command.encode(built);
+            var id = call.requestId();
+            if (id != null)
+                built.setClientRequestId(RequestFingerprint.of(id, asSent).toBytes());
+            this.entry = built.build();
+            // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
+            EtcdError.REQUEST_TOO_LARGE.throwIf(entry.getSerializedSize() > limits.maxRequestBytes()
+                    && built.clearUnixMillis()
+                                    .clearClientRequestId()
+                                    .clearPutOptions()
+                                    .build()
+                                    .getSerializedSize()
+                            > limits.maxRequestBytes());
+        }
+
+        /**
+         * Keeps what NOSPACE blocks out of the log, where it would use up the remaining space (spec MT-7). A lagging member does so
+         * until it has applied the end of the alarm.
+         */
+        CompletableFuture<ResponseBody> admit() {
+            try {
+                EtcdError.NO_SPACE.throwIf(
+                        member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE);
+                cost = command.cost(call.state());
+            } catch (RequestException e) {
+                return unlessRetry(() -> CompletableFuture.failedFuture(e));
+            }
+            EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
+            if (exceedsHeap(cost) || member.state().exceedsQuota(cost.spaceBytes()))
+                return unlessRetry(this::rejectForSpace);
+            return submit();
+        }
+
+        /** A retry of an applied command needs nothing. This member may not have applied the first attempt yet. */
+        private CompletableFuture<ResponseBody> unlessRetry(Supplier<CompletableFuture<ResponseBody>> reject) {
+            if (entry.getClientRequestId().isEmpty()) return reject.get();
+            return Stages.after(call.awaitReadIndex(Operation.Consistency.LINEARIZABLE), () -> {
+                if (!member.state().requests().hasResult(entry)) return reject.get();
+                cost = Cost.LOOKUP;
+                return submit();
+            });
+        }
+
+        /**
+         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command never does: it may
+         * fail while there is ample space for others. A client that sees the error also finds the alarm (spec MT-6).
+         */
+        private CompletableFuture<ResponseBody> rejectForSpace() {
+            return call.processor().schedule(call, Work.PAGE, () -> {
+                member.state().read(state -> command.evaluate(state, call.permissions()));
+                var alarm = call.policy.priority() == Priority.BULK ? Stages.DONE : raiseAlarm(cost);
+                return Stages.after(
+                        alarm, () -> CompletableFuture.failedFuture(new RequestException(EtcdError.NO_SPACE)));
+            });
+        }
+
+        /** All members propose at the same time, so each may use only its part of the free heap. */
+        private CompletableFuture<ResponseBody> submit() {
+            long before = pendingBytes(cost).getAndAdd(cost.heapBytes());
+            int members = member.state().members().all().size();
+            var trace = call.root.trace;
+            if (trace != null) trace.onProposed(entry.getHeader().getID());
+            if (cost.heapBytes() > 0 && before > 0 && (before + cost.heapBytes()) * members > freeHeapBytes(cost))
+                complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+            else if (call.term == 0) member.propose(CommandPayload.of(entry), this);
+            else member.proposeInTerm(call.term, CommandPayload.of(entry), this);
+            return response;
+        }
+
+        /**
+         * Any change to users or roles that precedes the command in the log makes it fail without effect (spec A-24). It is then
+         * proposed again if the caller still has the permission.
+         */
+        @Override
+        public void complete(Outcome outcome) {
+            pendingBytes(cost).addAndGet(-cost.heapBytes());
+            switch (outcome) {
+                case Outcome.Success(var message) -> response.complete(call.body(message));
+                case Outcome.Failure(var error, var detail) -> {
+                    if (error == EtcdError.AUTH_OLD_REVISION
+                            && attempt < AUTH_ATTEMPTS
+                            && !entry.getHeader().getUsername().isEmpty()) retry();
+                    else response.completeExceptionally(new RequestException(error, detail));
+                }
+            }
+        }
+
+        private void retry() {
+            Stages.on(encoding, () -> {
+                        var again = new Proposal(asSent, call, attempt + 1);
+                        again.cost = cost;
+                        return again.submit();
+                    })
+                    .handle((body, failure) ->
+                            failure == null ? response.complete(body) : response.completeExceptionally(failure));
+        }
+
+        /** Opens the response on the applier's thread, before a compaction can follow, and reads it on another one. */
+        @Override
+        public Runnable prepare(DeferredResponse deferred) {
+            pendingBytes(cost).addAndGet(-cost.heapBytes());
+            try {
+                if (deferred.isSmall()) {
+                    // It needs no reservation, so that the unread responses of other clients cannot make it fail.
+                    var reader = deferred.open(MemoryBudgets.unlimited());
+                    return () -> response.completeAsync(() -> readAll(reader), encoding);
+                }
+                var reader = deferred.open(call.memory(Budget.REPLIES));
+                return () -> response.completeAsync(() -> StoredBody.of(reader, call), member.listExecutor());
+            } catch (RequestException noMemory) {
+                return () ->
+                        response.completeExceptionally(call.responseErrors().apply(noMemory));
+            }
+        }
+
+        private ResponseBody readAll(ResponseReader reader) {
+            try (reader) {
+                return call.body(reader.readAll());
+            } catch (RuntimeException e) {
+                throw call.responseErrors().apply(e);
+            }
+        }
+    }
+}

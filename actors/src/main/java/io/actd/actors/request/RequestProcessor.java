@@ -1,0 +1,440 @@
+package io.actd.actors.request;
+
+import static io.actd.actors.request.Stages.DONE;
+import static io.actd.actors.request.Stages.after;
+import static io.actd.actors.request.Stages.attempt;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.operation.Command;
+import io.actd.persistence.operation.Operation;
+import io.actd.persistence.operation.Operation.Consistency;
+import io.actd.persistence.operation.Operation.Priority;
+import io.actd.persistence.operation.Query;
+import io.actd.persistence.state.auth.AuthChecks;
+import io.actd.persistence.state.kv.Range;
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.persistence.state.kv.Txn;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.TxnRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs every request of a member, whatever transport it came from. It acts only on what the {@link Operation} declares:
+ *
+ * <pre>
+ *   admit → validate → read index → authenticate and authorize → version → alarms → schedule → execute → reserve → audit
+ * </pre>
+ *
+ * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
+ */
+public final class RequestProcessor {
+    /** Heap that a pending call uses in addition to the bytes of its request. */
+    private static final long CALL_BYTES = 1024;
+    /** Additional heap for each operation of a txn. */
+    private static final long OPERATION_BYTES = 150;
+
+    private static final int VERSION_POLLS = 100;
+    private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(50);
+
+    final MemberApi member;
+    final ActorSystem<?> system;
+    final Authenticator authenticator;
+    final Map<Shared<?>, Object> shared = new ConcurrentHashMap<>();
+
+    private final RequestSettings settings;
+    private final RequestMetrics metrics;
+    private final @Nullable Auditor audit;
+    private final Proposer proposer;
+    private final LimitReporter limits;
+    private final Map<MethodDescriptor, RequestMetrics.Rpc> counters = new ConcurrentHashMap<>();
+
+    /** The last task of each kind of long work. */
+    private final Map<Object, CompletableFuture<?>> queues = new ConcurrentHashMap<>();
+
+    private final Set<Call> endless = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopped;
+
+    /** @param audit null if the audit log is disabled */
+    public RequestProcessor(
+            ActorSystem<?> system,
+            MemberApi member,
+            RequestSettings settings,
+            RequestMetrics metrics,
+            @Nullable Auditor audit) {
+        this.system = system;
+        this.member = member;
+        this.settings = settings;
+        this.metrics = metrics;
+        this.audit = audit;
+        this.limits = new LimitReporter(metrics, member.state().current().clock());
+        this.authenticator = new Authenticator(member, settings.auth());
+        this.proposer = new Proposer(member, settings.limits(), system.executionContext());
+    }
+
+    /**
+     * Serves a client's unary call. Failing the returned future with an {@link RpcException} ends the call.
+     *
+     * @param encoder turns the response, whose memory is reserved, into what the transport sends. It runs on the thread that has
+     *     produced the response, and must see to its {@link ResponseBody#release}
+     */
+    public <Q extends Message, T> CompletableFuture<T> serve(
+            RpcMethod<Q> method, Q request, Caller caller, Function<ResponseBody, T> encoder) {
+        Call call;
+        try {
+            call = new Call(this, method.operation().apply(request, caller), caller, null);
+        } catch (RequestException malformedMetadata) {
+            call = new Call(this, method.operation().apply(request, Caller.MEMBER), caller, null);
+            call.fail(RpcException.of(malformedMetadata));
+        }
+        var counted = counters(method.descriptor());
+        call.trace = counted.trace(caller.traceParent());
+        var audited = audit(method, call.operation, caller);
+        begin(method, call, audited);
+        counted.recordReceived(request.getSerializedSize());
+        return respond(call, awaitAudit(), body -> {
+            var encoded = encoder.apply(body);
+            counted.recordSent(body.sizeBytes());
+            return encoded;
+        });
+    }
+
+    /**
+     * Serves a client's call with a stream of responses.
+     *
+     * @throws RpcException if the call is rejected before it starts (spec O-3)
+     */
+    public <Q extends Message> Source<ResponseBody, NotUsed> serve(
+            RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
+        var call = new Call(this, method.operation().apply(method.prototype(), caller), caller, null);
+        var audited = audit == null ? null : new AuditedStream(call.memory(Budget.CALLS));
+        begin(method, call, audited);
+        if (call.outcome.isDone()) throw RpcException.of(call.outcome.exceptionNow());
+        var counted = counters(method.descriptor());
+        var received = requests.map(request -> {
+            counted.recordReceived(request.getSerializedSize());
+            return request;
+        });
+        if (audited != null)
+            received = received.mapAsync(1, request -> {
+                audited.onRequest(audit(method, method.operation().apply(request, caller), caller), request);
+                return awaitAudit().thenApply(capacity -> request);
+            });
+        var handler = method.handler();
+        var responses = handler != null
+                ? handler.serve(received, call)
+                : first(received)
+                        .flatMapConcat(request ->
+                                open(new Call(this, method.operation().apply(request, caller), caller, call)));
+        return responses.via(new StreamLifecycle(call, response -> {
+            counted.recordSent(response.sizeBytes());
+            if (audited != null) audited.onResponse(response.message());
+        }));
+    }
+
+    /**
+     * Runs an operation for a part of this member, such as its health checker. It is limited like a client's, but is not audited
+     * and also runs on a learner. A response with more than one key fails above 512 KiB. Dependent stages must not block.
+     *
+     * @param term the only term in which this member may append a command, as its leader; 0 for any
+     */
+    public <R extends Message> CompletableFuture<R> call(Operation operation, long term, Class<R> responseType) {
+        var call = new Call(this, operation, Caller.MEMBER, null);
+        call.term = term;
+        return respond(call, DONE, body -> small(body, responseType));
+    }
+
+    /** Like {@link #call}, for a stream. Each materialization is a new call. */
+    public Source<ResponseBody, NotUsed> stream(StreamOperation operation) {
+        return Source.single(operation).flatMapConcat(same -> {
+            var call = new Call(this, operation, Caller.MEMBER, null);
+            return open(call).via(new StreamLifecycle(call, response -> {}));
+        });
+    }
+
+    /** The steps of every operation, in order. */
+    private <T> CompletableFuture<T> process(Call call, Supplier<CompletableFuture<T>> execute) {
+        return attempt(() -> {
+            EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt() && call.policy.priority() != Priority.STATUS);
+            call.operation.validate(settings.limits());
+            return after(
+                    authorize(call),
+                    () -> after(awaitFeature(call.feature(), VERSION_POLLS), () -> {
+                        // The proposer does the rest for a command, because neither alarms nor costs apply to its
+                        // retry.
+                        if (call.operation instanceof Command) return execute.get();
+                        RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
+                        return schedule(call, call.operation.cost(call.state()).work(), execute);
+                    }));
+        });
+    }
+
+    CompletableFuture<ResponseBody> process(Call call) {
+        return process(call, () -> switch (call.operation) {
+            case Command command -> proposer.propose(command, call);
+            case Query query -> read(query, call, false);
+            case Procedure procedure ->
+                procedure.execute(call).thenApply(call::body).toCompletableFuture();
+            default -> throw new IllegalArgumentException(call.operation.getClass() + " has no single response");
+        });
+    }
+
+    private Source<ResponseBody, NotUsed> open(Call call) {
+        if (!reserveRequest(call)) return Source.failed(new RpcException(EtcdError.TOO_MANY_REQUESTS));
+        var opened = process(
+                        call, () -> CompletableFuture.completedFuture(((StreamOperation) call.operation).open(call)))
+                .handle((responses, failure) -> {
+                    // Not earlier, because a cancelled stream still waits for its read index. An endless one has its
+                    // own budget.
+                    if (((StreamOperation) call.operation).isEndless()) call.requestMemory.close();
+                    else call.onClose(call.requestMemory::close);
+                    return failure == null ? responses : Source.<ResponseBody>failed(clientError(call, failure));
+                });
+        return Source.completionStageSource(opened).mapMaterializedValue(stage -> NotUsed.getInstance());
+    }
+
+    private static <Q> Source<Q, NotUsed> first(Source<Q, NotUsed> requests) {
+        // Lazy, because a failed source would fail the stream at once, even if a request arrives.
+        var missing = GrpcStatus.internal("grpc: received no request message");
+        return requests.orElse(Source.lazySource(() -> Source.<Q>failed(new RpcException(missing))))
+                .take(1);
+    }
+
+    /** Starts the metrics of a client's call, and fails it if this member cannot serve it (spec O-1). */
+    private void begin(RpcMethod<?> method, Call call, Auditor.@Nullable Entry audited) {
+        var caller = call.caller();
+        var counted = counters(method.descriptor());
+        long startNanos = counted.recordStarted();
+        metrics.recordClientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
+        call.outcome.handle((response, failure) -> {
+            var status =
+                    failure == null ? GrpcStatus.OK : RpcException.of(failure).status();
+            counted.recordHandled(status.code(), startNanos);
+            if (call.trace != null) call.trace.finish(status.code());
+            if (audited != null) audited.complete(status, response);
+            return null;
+        });
+        boolean needsVoter =
+                switch (call.policy.servedBy()) {
+                    case VOTERS -> true;
+                    case READERS -> !settings.learnerReads();
+                    case ALL -> false;
+                };
+        if (needsVoter && member.isLearner()) call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
+        if (member.state().isCorrupt() && call.policy.priority() != Priority.STATUS) call.fail(EtcdError.STORE_CORRUPT);
+        if (!caller.apiVersionIsUtf8()) call.fail(EtcdError.INVALID_CLIENT_API_VERSION);
+        if (caller.requireLeader() && !member.status().hasLeader()) call.fail(EtcdError.NO_LEADER); // spec MD-2
+    }
+
+    /** Resolves the user now, because the token may expire before the call completes. */
+    private Auditor.@Nullable Entry audit(RpcMethod<?> method, Operation operation, Caller caller) {
+        if (audit == null) return null;
+        var kind = operation.policy().audit();
+        return kind == null || !audit.records(kind)
+                ? null
+                : audit.begin(method.descriptor(), operation.request(), caller, authenticator.userName(caller));
+    }
+
+    private CompletableFuture<?> awaitAudit() {
+        var capacity = audit == null ? DONE : audit.awaitCapacity();
+        return capacity.isDone() ? DONE : capacity.thenRunAsync(() -> {}, member.blockingExecutor());
+    }
+
+    private static boolean reserveRequest(Call call) {
+        var request = call.operation.request();
+        int operations = request instanceof TxnRequest txn ? Txn.operations(txn) : 0;
+        return call.requestMemory.tryResize(CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES)
+                || call.policy.priority() == Priority.STATUS;
+    }
+
+    /** Processes a unary call. It holds memory for the request until there is a response, and then for that. */
+    private <T> CompletableFuture<T> respond(Call call, CompletableFuture<?> start, Function<ResponseBody, T> encoder) {
+        if (!call.outcome.isDone() && !reserveRequest(call)) call.fail(EtcdError.TOO_MANY_REQUESTS);
+        if (call.outcome.isDone()) return CompletableFuture.failedFuture(call.outcome.exceptionNow());
+        var response = new CompletableFuture<T>();
+        call.outcome.handle((message, failure) -> failure != null && response.completeExceptionally(failure));
+        response.handle((encoded, failure) -> failure != null && call.outcome.completeExceptionally(failure));
+        after(start, () -> process(call)).handle((body, failure) -> {
+            call.requestMemory.close();
+            if (failure != null) call.fail(clientError(call, failure));
+            else if (!send(call, body, encoder, response)) body.close();
+            return null;
+        });
+        return response;
+    }
+
+    private static <T> boolean send(
+            Call call, ResponseBody body, Function<ResponseBody, T> encoder, CompletableFuture<T> response) {
+        if (call.remainingNanos() < 0) call.fail(EtcdError.DEADLINE_EXCEEDED);
+        if (call.outcome.isDone()) return false;
+        try {
+            body.resize(body.sizeBytes());
+            var encoded = encoder.apply(body);
+            return call.outcome.complete(body.message()) && response.complete(encoded);
+        } catch (RuntimeException | StackOverflowError e) {
+            call.fail(call.responseErrors().apply(e));
+            return false;
+        }
+    }
+
+    private static RpcException clientError(Call call, Throwable failure) {
+        var error = RpcException.of(failure);
+        return call.policy.audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;
+    }
+
+    static <R extends Message> R small(ResponseBody body, Class<R> type) {
+        body.close();
+        EtcdError.TOO_MANY_REQUESTS.throwIf(body.isStreamed());
+        return type.cast(body.message());
+    }
+
+    /**
+     * Waits for the state that the operation needs, and checks the permissions in it. A member that may lag behind a new token or
+     * a new permission catches up before it rejects the token or a write.
+     */
+    private CompletableFuture<?> authorize(Call call) {
+        var consistency = call.policy.consistency();
+        if (consistency == Consistency.SERIALIZABLE) {
+            try {
+                call.permissions();
+                return DONE;
+            } catch (RequestException denied) {
+                boolean deniedWrite = call.policy.idempotence() != Operation.Idempotence.READ_ONLY
+                        && denied.error() != EtcdError.INVALID_AUTH_TOKEN;
+                if (deniedWrite) consistency = Consistency.REPLICATED;
+                else return call.awaitToken().thenRun(call::permissions);
+            }
+        }
+        return call.awaitReadIndex(consistency).thenRun(call::permissions);
+    }
+
+    /** A new cluster needs a moment to decide its version, so this polls for a while. */
+    private CompletableFuture<?> awaitFeature(Feature feature, int pollsLeft) {
+        var members = member.state().members();
+        boolean decided = members.version() != null;
+        if (feature == Feature.ETCD || members.allows(feature)) return DONE;
+        EtcdError.NOT_CAPABLE.throwIf(decided || pollsLeft == 0);
+        var later = new CompletableFuture<Done>();
+        system.scheduler()
+                .scheduleOnce(
+                        VERSION_POLL_INTERVAL, () -> later.complete(Done.getInstance()), system.executionContext());
+        return later.thenCompose(done -> awaitFeature(feature, pollsLeft - 1));
+    }
+
+    /**
+     * Runs a lookup at once. Longer work runs on a pool, one request of each operation at a time, so that a flood of one operation
+     * delays the others by at most one request. It is dropped if its client has gone meanwhile.
+     */
+    <T> CompletableFuture<T> schedule(Call call, Operation.Work work, Supplier<CompletableFuture<T>> step) {
+        if (work == Operation.Work.LOOKUP) return step.get();
+        var pool = work == Operation.Work.PAGE ? member.listExecutor() : member.blockingExecutor();
+        Executor inTurn = task ->
+                queues.compute(List.of(call.operation.getClass(), work), (kind, last) -> (last == null ? DONE : last)
+                        .thenRunAsync(task, pool));
+        return Stages.on(inTurn, () -> {
+            call.requireWaitingClient();
+            return step.get();
+        });
+    }
+
+    /** A large response is opened on the pool that reads it. Only the opening is timed, because the rest depends on the client. */
+    private CompletableFuture<ResponseBody> read(Query query, Call call, boolean onListPool) {
+        boolean isRange = query instanceof Range || query instanceof ReadOnlyTxn;
+        var clock = call.state().clock();
+        long startNanos = clock.nanoTime();
+        var permissions = call.permissions();
+        Optional<ResponseBody> body;
+        try {
+            body = member.state().read(state -> {
+                var result = query.read(state, permissions);
+                var deferred = result.deferred();
+                if (deferred == null) return Optional.of(call.body(result.response()));
+                if (onListPool) return Optional.of(StoredBody.of(deferred.open(call.memory(Budget.REPLIES)), call));
+                return deferred.isSmall() ? Optional.of(call.body(deferred.readAll())) : Optional.empty();
+            });
+        } catch (RuntimeException e) {
+            if (isRange) metrics.recordRange(false, clock.nanoTime() - startNanos);
+            throw e;
+        }
+        if (body.isEmpty())
+            return Stages.on(member.listExecutor(), () -> {
+                call.requireWaitingClient();
+                return read(query, call, true);
+            });
+        if (((AuthChecks) permissions).auth() != member.state().auth()) { // spec A-24
+            body.get().close();
+            return read(query, call, onListPool);
+        }
+        if (isRange) metrics.recordRange(true, clock.nanoTime() - startNanos);
+        return CompletableFuture.completedFuture(body.get());
+    }
+
+    /** Returns the counters of a method. Calling it at startup makes them appear before the first call (spec OP-80). */
+    public RequestMetrics.Rpc counters(MethodDescriptor method) {
+        var known = counters.get(method);
+        return known != null
+                ? known
+                : counters.computeIfAbsent(
+                        method,
+                        absent -> metrics.rpc(
+                                method.getService().getFullName(),
+                                method.getName(),
+                                RequestMetrics.RpcType.of(method)));
+    }
+
+    /** Returns the operator's settings. */
+    public RequestSettings settings() {
+        return settings;
+    }
+
+    /** Returns where to report a client that exceeds a limit. */
+    public LimitReporter limits() {
+        return limits;
+    }
+
+    /** Returns the receiver of measurements. */
+    public RequestMetrics metrics() {
+        return metrics;
+    }
+
+    /** Returns the member's memory budgets, for the bytes that a transport holds. */
+    public MemoryBudgets memory() {
+        return member.memory();
+    }
+
+    /** Returns what a transport may report about the member without a permission. */
+    public MemberInfo info() {
+        return MemberInfo.of(member);
+    }
+
+    void failOnStop(Call call) {
+        endless.add(call);
+        call.onClose(() -> endless.remove(call));
+        if (stopped) call.fail(EtcdError.STOPPED);
+    }
+
+    /** Fails all endless streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */
+    public void stop() {
+        stopped = true;
+        endless.forEach(call -> call.fail(EtcdError.STOPPED));
+    }
+}

@@ -1,0 +1,78 @@
+package io.actd.actors.request;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.range.ResponseReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The response to a unary call, read from the store while it is sent.
+ *
+ * @param errors maps a failure to read to the client's error
+ */
+record StoredBody(
+        ResponseReader reader,
+        int sizeBytes,
+        Runnable release,
+        Executor reads,
+        Function<Throwable, RpcException> errors)
+        implements ResponseBody {
+    /** Takes ownership of the reader, measures its response, and reserves the memory for its chunks. Blocking I/O. */
+    static ResponseBody of(ResponseReader reader, Call call) {
+        try {
+            long size = reader.prepare();
+            if (size > Integer.MAX_VALUE) throw new RpcException(GrpcStatus.tooLarge(size));
+            return new StoredBody(
+                    reader,
+                    (int) size,
+                    new Release(reader::close),
+                    call.member().listExecutor(),
+                    call.responseErrors());
+        } catch (RuntimeException e) {
+            reader.close();
+            throw call.responseErrors().apply(e);
+        }
+    }
+
+    @Override
+    public Message message() {
+        return reader.skeleton();
+    }
+
+    @Override
+    public boolean isStreamed() {
+        return true;
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> chunks(ResponseFormat format) {
+        var encoder = format.transcoder(message().getDescriptorForType(), sizeBytes);
+        var cursor = new PullSource.Cursor<ByteString>(
+                () -> {
+                    var chunk = reader.next();
+                    return chunk == null ? null : ByteString.fromArrayUnsafe(encoder.apply(chunk));
+                },
+                release);
+        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
+                .filter(ByteString::nonEmpty)
+                .mapError(RuntimeException.class, errors::apply);
+    }
+
+    @Override
+    public Message readAll() {
+        var bytes = ByteBuffer.allocate(sizeBytes);
+        for (var chunk = reader.next(); chunk != null; chunk = reader.next()) bytes.put(chunk);
+        try {
+            return message().getParserForType().parseFrom(bytes.array());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.actd.actors.request;
+
+import io.actd.persistence.operation.Operation;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** An operation with a stream of responses. */
+public interface StreamOperation extends Operation {
+    /**
+     * Returns the responses. The source may never be materialized, so anything that is acquired earlier must be released
+     * {@link Call#onClose with the call}.
+     */
+    Source<ResponseBody, NotUsed> open(Call call);
+
+    /** Returns false if the stream ends by itself, so that a stopping member finishes it like a unary call. */
+    boolean isEndless();
+}

@@ -1,0 +1,32 @@
+package io.actd.actors.request;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The type of token that Authenticate returns, so that later calls need no password (spec A-23). */
+public sealed interface TokenProvider {
+    /**
+     * Random strings that every member keeps in memory.
+     *
+     * @param ttl how long a token stays valid after its last use
+     */
+    record Simple(Duration ttl) implements TokenProvider {}
+
+    /** JSON Web Tokens, which members need not store. */
+    non-sealed interface Jwt extends TokenProvider {
+        /** False if there is only a verification key. */
+        boolean canIssue();
+
+        /** Returns a signed token with these claims. Throws {@link IllegalStateException} unless {@link #canIssue}. */
+        String issue(JwtClaims claims);
+
+        /** Returns the claims of the token, or null if the token is invalid or has expired. */
+        @Nullable
+        JwtClaims verify(String token);
+    }
+
+    /** No tokens: users authenticate with client certificates. */
+    enum None implements TokenProvider {
+        INSTANCE
+    }
+}

@@ -1,0 +1,123 @@
+package io.actd.actors.request.cluster;
+
+import io.actd.actors.request.Call;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.Procedure;
+import io.actd.persistence.operation.Operation;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ClusterStatusResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A report for any authenticated user, which needs neither a leader nor a quorum. */
+public interface StatusReport extends Procedure {
+    @Override
+    default void validate(RequestLimits limits) {}
+
+    @Override
+    default void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    default Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    /**
+     * Status (spec MT-9, MT-10).
+     *
+     * @param asksForRequestIds see {@link RequestId#SUPPORTED_SUFFIX}
+     */
+    record OfMember(StatusRequest request, boolean asksForRequestIds) implements StatusReport {
+        /** Returns the operation for a client's request. */
+        public static Operation of(StatusRequest request, Caller caller) {
+            return new OfMember(request, caller.requestId() != null);
+        }
+
+        @Override
+        public Policy policy() {
+            var feature = asksForRequestIds ? Feature.EXTENSIONS : Feature.ETCD;
+            return Policy.read(Priority.STATUS, AuditKind.ADMIN, feature, Consistency.SERIALIZABLE, ServedBy.ALL);
+        }
+
+        @Override
+        public CompletionStage<StatusResponse> execute(Call call) {
+            var settings = call.processor().settings();
+            var state = call.member().state();
+            var raft = call.member().status();
+            var response = StatusResponse.newBuilder()
+                    .setHeader(call.state().header())
+                    .setVersion(settings.serverVersion())
+                    .setDbSize(state.maintenance().dbSizeBytes())
+                    .setDbSizeInUse(state.maintenance().dbSizeInUseBytes())
+                    .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
+                    .setLeader(raft.leader())
+                    .setRaftIndex(raft.commitIndex())
+                    .setRaftTerm(raft.term())
+                    .setRaftAppliedIndex(state.appliedIndex())
+                    .setIsLearner(call.member().isLearner())
+                    .setDowngradeInfo(state.members().downgradeInfo());
+            var storage = state.members().storageVersion();
+            if (storage != null)
+                response.setStorageVersion(storage + (asksForRequestIds ? RequestId.SUPPORTED_SUFFIX : ""));
+            if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
+            if (state.isCorrupt()) response.addErrors(EtcdError.STORE_CORRUPT.text());
+            for (var alarm : state.alarms().active(AlarmType.NONE)) {
+                long id = alarm.getMemberID();
+                response.addErrors(
+                        (id == 0 ? "" : "memberID:" + Long.toUnsignedString(id) + " ") + "alarm:" + alarm.getAlarm());
+            }
+            return CompletableFuture.completedFuture(response.build());
+        }
+    }
+
+    /** ClusterStatus: all members, as this one sees them. */
+    record OfCluster(ClusterStatusRequest request) implements StatusReport {
+
+        @Override
+        public Policy policy() {
+            return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        }
+
+        /** All members are asked now, so that their applied indexes can be compared. */
+        @Override
+        public CompletionStage<ClusterStatusResponse> execute(Call call) {
+            var response = CompletableFuture.completedStage(ClusterStatusResponse.newBuilder());
+            for (var each : call.member().state().members().all()) {
+                response = response.thenCombine(
+                        call.member().statusOf(each.getID()),
+                        (report, status) -> report.addMembers(status.toBuilder().setMember(each)));
+            }
+            return response.thenApply(report -> withLocalState(report, call));
+        }
+
+        private static ClusterStatusResponse withLocalState(ClusterStatusResponse.Builder response, Call call) {
+            var settings = call.processor().settings();
+            var state = call.member().state();
+            var totals = call.processor().metrics().totals();
+            return response.setHeader(call.state().header())
+                    .setLeader(call.member().status().leader())
+                    .addAllAlarms(state.alarms().active(AlarmType.NONE))
+                    .setKeys(state.store().keyCount())
+                    .setDbSize(state.maintenance().dbSizeBytes())
+                    .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
+                    .setLeaderChanges(totals.leaderChanges())
+                    .setRequests(totals.requests())
+                    .setRequestSeconds(totals.requestSeconds())
+                    .setFsyncs(totals.fsyncs())
+                    .setFsyncSeconds(totals.fsyncSeconds())
+                    .setServicePrefix(settings.servicePrefix().toStringUtf8())
+                    .build();
+        }
+    }
+}

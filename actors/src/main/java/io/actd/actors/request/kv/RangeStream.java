@@ -1,0 +1,81 @@
+package io.actd.actors.request.kv;
+
+import io.actd.actors.request.Call;
+import io.actd.actors.request.PullSource;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.StreamOperation;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.persistence.range.RangePages;
+import io.actd.persistence.range.RangeScan;
+import io.actd.persistence.state.kv.Range;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RangeStreamResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Sends a range in pages, which are read from the store as fast as the client consumes them (spec RS-1 to RS-6). */
+public record RangeStream(RangeRequest request) implements StreamOperation {
+
+    @Override
+    public Policy policy() {
+        return Policy.read(
+                Priority.BULK,
+                AuditKind.READ,
+                Feature.ETCD,
+                Consistency.of(request.getSerializable()),
+                ServedBy.VOTERS);
+    }
+
+    /** Spec RS-2: the checks of Range come first. */
+    @Override
+    public void validate(RequestLimits limits) {
+        new Range(request).validate(limits);
+        var order = request.getSortOrder();
+        boolean byKey =
+                order == RangeRequest.SortOrder.ASCEND && request.getSortTarget() == RangeRequest.SortTarget.KEY;
+        EtcdError.STREAM_SORT_UNSUPPORTED.throwIf(order != RangeRequest.SortOrder.NONE && !byKey);
+        EtcdError.STREAM_FILTER_UNSUPPORTED.throwIf(RangeScan.hasFilters(request));
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        new Range(request).authorize(caller, state);
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public boolean isEndless() {
+        return false;
+    }
+
+    @Override
+    public Source<ResponseBody, NotUsed> open(Call call) {
+        var member = call.member();
+
+        int maxBytes = call.processor().settings().limits().maxRequestBytes();
+        Supplier<PullSource.Cursor<RangeResponse>> open = () -> {
+            var pages = new RangePages(
+                    member.state()::store,
+                    member::header,
+                    request,
+                    call.memory(MemoryBudgets.Budget.REPLIES),
+                    maxBytes);
+            return new PullSource.Cursor<>(pages::next, pages::close);
+        };
+        return PullSource.of(() -> CompletableFuture.supplyAsync(open, member.listExecutor()), member.listExecutor())
+                .map(page -> ResponseBody.of(
+                        RangeStreamResponse.newBuilder().setRangeResponse(page).build()));
+    }
+}

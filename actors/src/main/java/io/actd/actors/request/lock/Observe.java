@@ -1,0 +1,114 @@
+package io.actd.actors.request.lock;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.actd.actors.request.Call;
+import io.actd.actors.request.CallBudget;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.StreamOperation;
+import io.actd.actors.request.kv.WatchKeys;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.election.LeaderRequest;
+import io.actd.protocol.election.LeaderResponse;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** Streams the proclamations of each successive leader (spec EL-6). */
+public record Observe(LeaderRequest request) implements StreamOperation {
+
+    @Override
+    public Policy policy() {
+        return new ElectionLeader(request, false).policy();
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireRead(WaitQueues.keyRange(request.getName()));
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public boolean isEndless() {
+        return true;
+    }
+
+    @Override
+    public Source<ResponseBody, NotUsed> open(Call call) {
+        var observer = new Observer(request.getName(), call, CallBudget.forOpenCall(call));
+        call.onClose(observer.memory::close);
+        observer.reserve(0);
+        return Source.repeat(new ElectionLeader(request, false))
+                .flatMapConcat(leader -> Source.completionStageSource(
+                        call.execute(leader, LeaderResponse.class).handle(observer::follow)))
+                .map(ResponseBody::of);
+    }
+
+    private record Observer(ByteString name, Call call, CallBudget.Reservation memory) {
+        /** Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's key-value. */
+        void reserve(long leaderBytes) {
+            EtcdError.TOO_MANY_REQUESTS.throwIf(
+                    !memory.growTo(2 * CallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes));
+        }
+
+        /** The proclamations of one leader, until its key is deleted. If there is no leader, those of the next one. */
+        Source<LeaderResponse, NotUsed> follow(LeaderResponse first, @Nullable Throwable failure) {
+            if (failure != null) throw RpcException.of(failure).asLockError();
+            long from = first.getHeader().getRevision() + 1;
+            if (!first.hasKv()) {
+                var puts = watch(WaitQueues.keyRange(name), from).addFilters(WatchCreateRequest.FilterType.NODELETE);
+                return changes(puts).take(1).flatMapConcat(put -> {
+                    var header =
+                            put.getHeader().toBuilder().setRevision(put.getKv().getModRevision());
+                    return follow(put.toBuilder().setHeader(header).build(), null);
+                });
+            }
+            reserve(first.getSerializedSize());
+            var changes = changes(watch(KeyRange.of(first.getKv().getKey(), ByteString.EMPTY), from));
+            return Source.single(first)
+                    .concatLazy(changes.takeWhile(change -> change.getKv().getVersion() > 0));
+        }
+
+        private static WatchCreateRequest.Builder watch(KeyRange range, long from) {
+            return WatchCreateRequest.newBuilder()
+                    .setKey(range.key())
+                    .setRangeEnd(range.end())
+                    .setStartRevision(from);
+        }
+
+        /** The changes that a watch sees. Completes if its revision is compacted, and fails if the watch is rejected. */
+        private Source<LeaderResponse, NotUsed> changes(WatchCreateRequest.Builder create) {
+            return WatchKeys.of(create.setFragment(true))
+                    .open(call)
+                    .map(this::read)
+                    .takeWhile(response -> !response.getCanceled())
+                    .mapConcat(
+                            response -> Lists.transform(response.getEventsList(), event -> LeaderResponse.newBuilder()
+                                    .setHeader(response.getHeader())
+                                    .setKv(event.getKv())
+                                    .build()));
+        }
+
+        /** A fragment is no larger than a request. */
+        private WatchResponse read(ResponseBody body) {
+            if (body.isStreamed()) reserve(body.sizeBytes());
+            var response = (WatchResponse) body.readAll();
+            if (WaitQueues.isRejected(response)) throw WaitQueues.failure(response.getCancelReason());
+            return response;
+        }
+    }
+}

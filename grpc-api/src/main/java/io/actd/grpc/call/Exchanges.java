@@ -1,0 +1,67 @@
+package io.actd.grpc.call;
+
+import io.actd.actors.request.ResponseBody;
+import io.actd.persistence.environment.MemoryBudgets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Ties calls and their responses to an HTTP exchange. A server other than actd's does not know these attributes. */
+public final class Exchanges {
+    /** The request attribute with the connection's share of the member's memory. */
+    public static final AttributeKey<MemoryBudgets> MEMORY = AttributeKey.create("memory", MemoryBudgets.class);
+
+    /** The request attribute that tells when the exchange ends. */
+    public static final AttributeKey<Lifetime> LIFETIME = AttributeKey.create("lifetime", Lifetime.class);
+
+    /**
+     * The response attribute that frees its memory. The connection runs it once it has sent or dropped the bytes, or accounts for
+     * them itself.
+     */
+    public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
+
+    /**
+     * The end of an exchange.
+     *
+     * @param cancelled completes if the client goes away before there is a response
+     * @param closed completes when the response has been sent or the client has gone
+     */
+    public record Lifetime(CompletableFuture<Done> cancelled, CompletableFuture<Done> closed) {}
+
+    private Exchanges() {}
+
+    /** Hands the memory of a body over to the response that carries it. */
+    public static HttpResponse owning(ResponseBody body, HttpResponse response) {
+        if (response.entity() instanceof HttpEntity.Strict strict)
+            body.resize(strict.getData().length());
+        var release = body.release();
+        return release == null ? response : response.addAttribute(RELEASE, release);
+    }
+
+    /**
+     * Starts a stream, and returns its first element, if there is one, and the rest. The HTTP status is known only then. If the
+     * client disconnects before, the stream is cancelled here; afterwards the connection cancels it.
+     */
+    public static CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
+            Source<ByteString, NotUsed> bytes, HttpRequest request, Materializer materializer) {
+        var running = bytes.viaMat(KillSwitches.single(), Keep.right())
+                .prefixAndTail(1)
+                .toMat(Sink.head(), Keep.both())
+                .run(materializer);
+        request.getAttribute(LIFETIME).ifPresent(exchange -> exchange.closed().thenRun(running.first()::shutdown));
+        return running.second();
+    }
+}

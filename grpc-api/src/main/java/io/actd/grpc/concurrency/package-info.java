@@ -1,9 +1,0 @@
-/**
- * Locks and elections (spec locks.md). Both are queues of keys under a name, one key for each lease; the oldest key
- * holds the lock or is the leader. A waiting caller needs no CPU time until its predecessor's key is deleted: see
- * {@link io.actd.grpc.concurrency.LockWaiter}.
- */
-@NullMarked
-package io.actd.grpc.concurrency;
-
-import org.jspecify.annotations.NullMarked;

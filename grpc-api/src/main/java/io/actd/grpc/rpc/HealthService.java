@@ -1,0 +1,111 @@
+package io.actd.grpc.rpc;
+
+import com.google.protobuf.Message;
+import io.actd.actors.request.Call;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.Procedure;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.StreamOperation;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.Feature;
+import io.actd.protocol.health.Health;
+import io.actd.protocol.health.HealthCheckRequest;
+import io.actd.protocol.health.HealthCheckResponse;
+import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
+import io.actd.protocol.health.HealthListRequest;
+import io.actd.protocol.health.HealthListResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * {@code grpc.health.v1.Health}, for one caller: the whole server is SERVING while its client ports accept connections (spec MD-5).
+ *
+ * @param shutdown tells the watchers that the member is about to stop
+ */
+record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier serving, SharedKillSwitch shutdown)
+        implements Health {
+
+    @Override
+    public CompletionStage<HealthCheckResponse> check(HealthCheckRequest request) {
+        return processor.serve(method("Check", request), request, caller, body -> (HealthCheckResponse) body.message());
+    }
+
+    @Override
+    public CompletionStage<HealthListResponse> list(HealthListRequest request) {
+        return processor.serve(method("List", request), request, caller, body -> HealthListResponse.newBuilder()
+                .putStatuses("", (HealthCheckResponse) body.message())
+                .build());
+    }
+
+    @Override
+    public Source<HealthCheckResponse, NotUsed> watch(HealthCheckRequest request) {
+        return processor
+                .serve(method("Watch", request), Source.single(request), caller)
+                .map(body -> (HealthCheckResponse) body.message());
+    }
+
+    private <Q extends Message> RpcMethod<Q> method(String name, Q request) {
+        return RpcMethod.of(name, request, (same, from) -> new Report(request, this));
+    }
+
+    private static HealthCheckResponse response(ServingStatus status) {
+        return HealthCheckResponse.newBuilder().setStatus(status).build();
+    }
+
+    /** Fails on a learner and with a corrupt store, so that clients avoid such a member. */
+    private record Report(Message request, HealthService health) implements Procedure, StreamOperation {
+
+        @Override
+        public Policy policy() {
+            return Policy.read(Priority.LEASE, null, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+        }
+
+        @Override
+        public void validate(RequestLimits limits) {}
+
+        @Override
+        public void authorize(Permissions caller, State state) {}
+
+        @Override
+        public Cost cost(State state) {
+            return Cost.LOOKUP;
+        }
+
+        @Override
+        public boolean isEndless() {
+            return true;
+        }
+
+        private boolean namesService() {
+            return request instanceof HealthCheckRequest check
+                    && !check.getService().isEmpty();
+        }
+
+        @Override
+        public CompletionStage<HealthCheckResponse> execute(Call call) {
+            if (namesService()) throw new RpcException(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
+            return CompletableFuture.completedFuture(
+                    response(health.serving.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
+        }
+
+        @Override
+        public Source<ResponseBody, NotUsed> open(Call call) {
+            var statuses = namesService()
+                    ? Source.single(ServingStatus.SERVICE_UNKNOWN)
+                    : Source.single(ServingStatus.SERVING)
+                            .concat(Source.<ServingStatus>never().via(health.shutdown.flow()))
+                            .concat(Source.single(ServingStatus.NOT_SERVING));
+            return statuses.map(status -> ResponseBody.of(response(status))).concat(Source.never());
+        }
+    }
+}

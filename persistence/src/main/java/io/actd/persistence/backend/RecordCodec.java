@@ -1,0 +1,56 @@
+package io.actd.persistence.backend;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
+
+/** Encodes and decodes the keys and values of the small buckets (spec formats.md). */
+public final class RecordCodec {
+    private static final byte[] FIRST = {};
+
+    private RecordCodec() {}
+
+    public static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** Eight bytes, big endian. */
+    public static byte[] uint64(long number) {
+        var bytes = new byte[Long.BYTES];
+        for (int i = 0; i < Long.BYTES; i++) bytes[i] = (byte) (number >>> (56 - 8 * i));
+        return bytes;
+    }
+
+    public static long uint64(byte[] bytes) {
+        if (bytes.length != Long.BYTES)
+            throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
+        long number = 0;
+        for (byte b : bytes) number = number << 8 | (b & 0xff);
+        return number;
+    }
+
+    /** Hex without padding, the form of member ids in keys (spec FM-72). */
+    public static byte[] hex(long id) {
+        return utf8(Long.toHexString(id));
+    }
+
+    public static void forEach(BufferedBackend backend, Bucket bucket, BiConsumer<byte[], byte[]> action) {
+        try (var records = backend.scan(bucket, FIRST, null)) {
+            while (records.next()) action.accept(records.key(), records.value());
+        }
+    }
+
+    public static <M extends Message> M parse(Parser<M> parser, byte[] bytes, Bucket bucket) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("unreadable record in bucket " + text(bucket.bucketName()), e);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.actd.persistence.state.alarm;
+
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The active alarms and the commands that they block (spec MT-1 to MT-8). The key of an alarm's record is the encoded
+ * alarm (spec FM-70); its value marks an {@link #isAutomatic automatic} alarm.
+ * Modified by the writer thread, readable from any thread.
+ */
+public final class AlarmTable implements AlarmView {
+    /** The heap of an alarm with its metrics and its line in each Status response. */
+    static final long ALARM_BYTES = 4096;
+
+    private static final byte[] NO_VALUE = {};
+    private static final byte[] AUTOMATIC = {1};
+    private static final Comparator<AlarmMember> ORDER = Comparator.comparing(
+                    AlarmMember::getMemberID, Long::compareUnsigned)
+            .thenComparing(AlarmMember::getAlarmValue);
+
+    private final BufferedBackend backend;
+
+    private final Set<AlarmMember> automatic = ConcurrentHashMap.newKeySet();
+    /** Sorted, replaced as a whole. */
+    private volatile List<AlarmMember> active = List.of();
+
+    private AlarmTable(BufferedBackend backend) {
+
+        this.backend = backend;
+    }
+
+    public static AlarmTable load(BufferedBackend backend) {
+        var table = new AlarmTable(backend);
+        var records = new ArrayList<AlarmMember>();
+        RecordCodec.forEach(backend, Bucket.ALARM, (key, value) -> {
+            var alarm = RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM);
+            records.add(alarm);
+            if (Arrays.equals(value, AUTOMATIC)) table.automatic.add(alarm);
+        });
+        table.replace(records);
+        return table;
+    }
+
+    @Override
+    public List<AlarmMember> active(AlarmType type) {
+        return type == AlarmType.UNRECOGNIZED ? List.of() : ofType(type.getNumber());
+    }
+
+    @Override
+    public boolean any(AlarmType type) {
+        return !active.isEmpty() && !active(type).isEmpty();
+    }
+
+    @Override
+    public boolean isAutomatic(AlarmMember alarm) {
+        return automatic.contains(alarm);
+    }
+
+    public long heapBytes() {
+        return ALARM_BYTES * active.size();
+    }
+
+    /** Spec MT-3. An alarm that a client activates is no longer automatic. */
+    List<AlarmMember> activate(AlarmMember alarm, boolean byMember) {
+        if (alarm.getAlarm() == AlarmType.NONE) return List.of();
+        if (!active.contains(alarm)) {
+            backend.put(Bucket.ALARM, alarm.toByteArray(), byMember ? AUTOMATIC : NO_VALUE);
+            if (byMember) automatic.add(alarm);
+            var more = new ArrayList<>(active);
+            more.add(alarm);
+            replace(more);
+        } else if (!byMember && automatic.remove(alarm)) {
+            backend.put(Bucket.ALARM, alarm.toByteArray(), NO_VALUE);
+        }
+        return List.of(alarm);
+    }
+
+    /** Spec MT-4. */
+    List<AlarmMember> deactivate(AlarmMember alarm) {
+        var fewer = new ArrayList<>(active);
+        if (!fewer.remove(alarm)) return List.of();
+        backend.delete(Bucket.ALARM, alarm.toByteArray());
+        automatic.remove(alarm);
+        replace(fewer);
+        return List.of(alarm);
+    }
+
+    private List<AlarmMember> ofType(int type) {
+        var all = active;
+        if (type == AlarmType.NONE_VALUE) return all;
+        var some = new ArrayList<AlarmMember>();
+        for (AlarmMember alarm : all) {
+            if (alarm.getAlarmValue() == type) some.add(alarm);
+        }
+        return some;
+    }
+
+    private void replace(List<AlarmMember> alarms) {
+        alarms.sort(ORDER);
+        active = List.copyOf(alarms);
+    }
+
+    /** Returns the table of a state. */
+    public static AlarmTable of(State state) {
+        return state.table(AlarmTable.class);
+    }
+}

@@ -1,0 +1,73 @@
+package io.actd.persistence.state.auth;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.state.lease.LeaseView;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The permissions of one caller in one state.
+ *
+ * @param caller is asked only if a check needs it, and throws if the caller's token is invalid
+ * @param leases provides the keys of a lease, which determine who may use it
+ * @param bypassesLog whether the request is a read, which also rejects an auth revision newer than this member's (spec A-24)
+ */
+public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView leases, boolean bypassesLog)
+        implements Permissions {
+
+    @Override
+    public AuthInfo identity() {
+        return caller.get();
+    }
+
+    @Override
+    public boolean isRoot() {
+        return auth.checkAdmin(identity()) == null;
+    }
+
+    @Override
+    public void requireRoot() {
+        RequestException.throwIfError(auth.checkAdmin(identity()));
+    }
+
+    @Override
+    public void requireUser() {
+        EtcdError.USER_EMPTY.throwIf(auth.enabled() && identity().user().isEmpty());
+    }
+
+    @Override
+    public void requireRead(KeyRange range) {
+        var identity = identity();
+        RequestException.throwIfError(auth.checkRead(identity, range.key(), range.end()));
+        EtcdError.AUTH_OLD_REVISION.throwIf(bypassesLog
+                && auth.enabled()
+                && identity.authRevision() != auth.revision()
+                && !identity.equals(AuthInfo.MEMBER));
+    }
+
+    @Override
+    public void requireWrite(KeyRange range) {
+        RequestException.throwIfError(auth.checkWrite(identity(), range.key(), range.end()));
+    }
+
+    @Override
+    public void requireLeaseRead(long leaseId) {
+        requireKeysOf(leaseId, this::requireRead);
+    }
+
+    @Override
+    public void requireLeaseWrite(long leaseId) {
+        requireKeysOf(leaseId, this::requireWrite);
+    }
+
+    private void requireKeysOf(long leaseId, Consumer<KeyRange> check) {
+        if (isRoot()) return;
+        for (var key : leases.keysOf(leaseId)) check.accept(KeyRange.of(key, ByteString.EMPTY));
+        requireUser();
+    }
+}

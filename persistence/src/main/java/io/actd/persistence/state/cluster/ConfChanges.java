@@ -1,0 +1,95 @@
+package io.actd.persistence.state.cluster;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.wal.ConfChange;
+import java.util.List;
+
+/** Encodes and decodes conf change entries with their JSON contexts (spec FM-19, FM-20). */
+public final class ConfChanges {
+    private ConfChanges() {}
+
+    /** Encodes the bootstrap entry of one initial member. No request waits for it. */
+    public static byte[] bootstrap(Member member) {
+        return add(0, member);
+    }
+
+    /** Adds a voter, or a learner if {@code member} is one. */
+    public static byte[] add(long requestId, Member member) {
+        return add(requestId, member, 0);
+    }
+
+    /**
+     * Like {@link #add(long, Member)}. A learner is rejected at apply time if there are already {@code maxLearners}.
+     */
+    public static byte[] add(long requestId, Member member, int maxLearners) {
+        boolean learner = member.getIsLearner();
+        var context = MemberJson.Context.add(member, learner ? maxLearners : 0);
+        var type = learner ? ConfChange.Type.AddLearnerNode : ConfChange.Type.AddNode;
+        return encode(requestId, type, member.getID(), MemberJson.context(context));
+    }
+
+    /**
+     * Atomically replaces a member whose disk was lost.
+     *
+     * @param replacement a learner with the name and peer URLs of the lost member; its id is the id of its disk
+     */
+    public static byte[] replace(long requestId, long lost, Member replacement) {
+        var context = MemberJson.Context.replace(replacement, lost);
+        return encode(requestId, ConfChange.Type.AddLearnerNode, replacement.getID(), MemberJson.context(context));
+    }
+
+    /** Binds an added member to its first disk. The member participates only from then on. */
+    public static byte[] bind(long requestId, long memberId, long disk) {
+        var member = Member.newBuilder().setID(memberId).build();
+        var context = MemberJson.Context.bind(member, disk);
+        return encode(requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(context));
+    }
+
+    /** Promotes a learner to a voter. */
+    public static byte[] promote(long requestId, long memberId) {
+        var member = Member.newBuilder().setID(memberId).build();
+        return encode(
+                requestId, ConfChange.Type.AddNode, memberId, MemberJson.context(MemberJson.Context.promote(member)));
+    }
+
+    /** Changes the peer URLs of a member. */
+    public static byte[] update(long requestId, long memberId, List<String> peerUrls) {
+        var member =
+                Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
+        return encode(
+                requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(MemberJson.Context.of(member)));
+    }
+
+    /** Removes a member permanently. */
+    public static byte[] remove(long requestId, long memberId) {
+        return encode(requestId, ConfChange.Type.RemoveNode, memberId, new byte[0]);
+    }
+
+    /** Returns whether the entry was encoded by {@link #replace}. */
+    public static boolean isReplacement(byte[] data) {
+        var context = parse(data).getContext();
+        return !context.isEmpty() && MemberJson.context(context.toByteArray()).replaces() != 0;
+    }
+
+    /**
+     * Decodes the payload of a conf change entry.
+     *
+     * @throws IllegalArgumentException if the bytes are not a conf change
+     */
+    public static ConfChange parse(byte[] data) {
+        try {
+            return ConfChange.parseFrom(data);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a conf change: " + data.length + " bytes", e);
+        }
+    }
+
+    /** Every scalar is written, zero included (spec FM-3). */
+    private static byte[] encode(long requestId, ConfChange.Type type, long memberId, byte[] context) {
+        var change = ConfChange.newBuilder().setId(requestId).setType(type).setNodeId(memberId);
+        if (context.length > 0) change.setContext(ByteString.copyFrom(context));
+        return change.build().toByteArray();
+    }
+}

@@ -1,0 +1,108 @@
+package io.actd.persistence.state.deduplication;
+
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.operation.Operation.Result;
+import io.actd.persistence.range.ResponseHeaders;
+import io.actd.persistence.state.auth.AuthTable;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.InternalRaftRequest;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a command with a request ID at most once, and gives each retry the original result (thesis §6.3). Unlike the
+ * thesis, it needs no sessions, because an ID has a creation time: see {@link RequestTable}.
+ */
+public final class RequestDeduplicator implements RequestView {
+    private final RequestTable table;
+    private final MvccStore store;
+    private final AuthTable auth;
+    private final ResponseHeaders headers;
+    private final LongAdder replays = new LongAdder();
+    private final LongAdder rejections = new LongAdder();
+
+    public RequestDeduplicator(RequestTable table, MvccStore store, AuthTable auth, ResponseHeaders headers) {
+        this.table = table;
+        this.store = store;
+        this.auth = auth;
+        this.headers = headers;
+    }
+
+    /**
+     * Executes an authorized command, unless it is a retry. Writer thread only.
+     *
+     * @param alarm the error of an alarm that blocks the command. It does not affect a retry, and is not kept, so the
+     *     client can send the same ID again later
+     */
+    public Result execute(InternalRaftRequest command, @Nullable EtcdError alarm, Supplier<Result> executor) {
+        var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
+        if (fingerprint == null || fingerprint.unixMillis() < 0) throw reject(EtcdError.REQUEST_ID_INVALID, "");
+        var key = key(command, fingerprint);
+        var kept = table.get(key);
+        if (kept != null) {
+            var record = ByteBuffer.wrap(kept);
+            if (record.getLong() != fingerprint.request()) throw reject(EtcdError.REQUEST_ID_REUSED, "");
+            replays.increment();
+            return ResultCodec.decode(record, store, headers);
+        }
+        long now = command.getUnixMillis();
+        var error = table.check(key, now);
+        if (error != null)
+            throw reject(error, new RequestId.ClusterTime(now, table.usableMillis(key.user(), now)).toString());
+        RequestException.throwIfError(alarm);
+
+        try {
+            var result = executor.get();
+            keep(key, fingerprint, ResultCodec.encode(result, store.revision()), now);
+            return result;
+        } catch (RequestException e) {
+            // An undo finds out only while it is evaluated whether the alarm blocks it.
+            if (e.error() != EtcdError.NO_SPACE) keep(key, fingerprint, ResultCodec.encode(e.toFailure()), now);
+            throw e;
+        }
+    }
+
+    private void keep(RequestTable.Key key, RequestFingerprint fingerprint, byte[] result, long nowMillis) {
+        var record = ByteBuffer.allocate(Long.BYTES + result.length).putLong(fingerprint.request());
+        table.add(key, record.put(result).array(), nowMillis);
+    }
+
+    private RequestTable.Key key(InternalRaftRequest command, RequestFingerprint fingerprint) {
+        var user = auth.current().enabled() ? command.getHeader().getUsername() : "";
+        return new RequestTable.Key(
+                RequestFingerprint.hash(RecordCodec.utf8(user)), fingerprint.unixMillis(), fingerprint.id());
+    }
+
+    private RequestException reject(EtcdError error, String detail) {
+        rejections.increment();
+        return new RequestException(error, detail);
+    }
+
+    @Override
+    public boolean hasResult(InternalRaftRequest command) {
+        var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
+        if (fingerprint == null) return false;
+        var kept = table.get(key(command, fingerprint));
+        return kept != null && ByteBuffer.wrap(kept).getLong() == fingerprint.request();
+    }
+
+    @Override
+    public long sizeBytes() {
+        return table.sizeBytes();
+    }
+
+    @Override
+    public long replays() {
+        return replays.sum();
+    }
+
+    @Override
+    public long rejections() {
+        return rejections.sum();
+    }
+}

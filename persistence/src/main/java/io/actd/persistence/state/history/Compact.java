@@ -1,0 +1,43 @@
+package io.actd.persistence.state.history;
+
+import io.actd.persistence.operation.Command;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.Feature;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.CompactionResponse;
+
+/** Discards the history before a revision (spec C-1). Its records are removed later, in the background. */
+public record Compact(CompactionRequest request) implements Command {
+
+    @Override
+    public Policy policy() {
+        return Policy.write(Priority.ADMIN, AuditKind.WRITE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireRoot();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public Effect evaluate(State state, Permissions caller) {
+        long revision = request.getRevision();
+        RequestException.throwIfError(state.store().checkCompaction(revision));
+        return () -> {
+            state.store().compact(revision);
+
+            return Result.of(CompactionResponse.newBuilder().setHeader(state.header()));
+        };
+    }
+}

@@ -1,0 +1,45 @@
+package io.actd.persistence.state.kv;
+
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.Command;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.PutOptions;
+
+/** Deletes the keys of a range at one revision (spec D-1 to D-4). */
+public record DeleteRange(DeleteRangeRequest request) implements Command {
+
+    @Override
+    public Policy policy() {
+        return KvWriter.policy(PutOptions.getDefaultInstance(), BlockedBy.CORRUPT);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {
+        EtcdError.KEY_NOT_PROVIDED.throwIf(request.getKey().isEmpty());
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        caller.requireWrite(range);
+        if (request.getPrevKv()) caller.requireRead(range);
+    }
+
+    /** Each live key has reserved the memory for its tombstone. */
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public Effect evaluate(State state, Permissions caller) {
+        return () -> {
+            var writer = new KvWriter(state, PutOptions.getDefaultInstance());
+            return writer.commit(writer.delete(request)::setHeader);
+        };
+    }
+}

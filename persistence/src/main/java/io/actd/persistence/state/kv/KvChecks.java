@@ -1,0 +1,77 @@
+package io.actd.persistence.state.kv;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.State;
+import io.actd.persistence.state.lease.LeaseGrant;
+import io.actd.persistence.state.lease.LeaseTable;
+import io.actd.persistence.state.quota.QuotaTable;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.PutOptions;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RequestOp;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/** Checks operations against the state before them, so that they cannot fail once they have started to run (spec TX-8). */
+final class KvChecks {
+    private KvChecks() {}
+
+    /** @param ops in the order in which they would run, without nested transactions */
+    static void check(State state, TxnReadView before, List<RequestOp> ops, PutOptions options) {
+        var leases = LeaseTable.of(state);
+        if (KvWriter.isSet(options)) checkOptions(leases, before, ops, options);
+        boolean hasPuts = false;
+        boolean hasIgnoreFlags = false;
+        for (var op : ops) {
+            long revision = op.getRequestRange().getRevision();
+            EtcdError.FUTURE_REVISION.throwIf(revision > before.revision()); // spec TX-9
+            EtcdError.COMPACTED.throwIf(
+                    revision != 0 && revision < state.store().compactedRevision());
+            if (!op.hasRequestPut()) continue;
+            var put = op.getRequestPut();
+            // The lease is checked before the key (spec P-2, P-5 to P-7).
+            EtcdError.LEASE_NOT_FOUND.throwIf(put.getLease() != 0 && !leases.exists(put.getLease()));
+            EtcdError.KEY_NOT_FOUND.throwIf(needsPrevious(put) && before.modRevision(put.getKey()) == 0);
+            hasPuts = true;
+            hasIgnoreFlags |= needsPrevious(put);
+        }
+        if (hasIgnoreFlags) checkDeletedEarlier(ops);
+        var quotas = QuotaTable.of(state);
+        if (hasPuts && !quotas.isEmpty()) quotas.newCheck().check(ops);
+    }
+
+    static boolean needsPrevious(PutRequest put) {
+        return put.getIgnoreValue() || put.getIgnoreLease();
+    }
+
+    private static void checkOptions(LeaseTable leases, TxnReadView before, List<RequestOp> ops, PutOptions options) {
+        EtcdError.LEASE_TTL_TOO_LARGE.throwIf(options.getTtlSeconds() > LeaseGrant.MAX_TTL_SECONDS);
+        for (var op : ops) {
+            if (!op.hasRequestPut()) continue;
+            EtcdError.SEQUENTIAL_KEY_EXISTS.throwIf(options.getSequential()
+                    && before.modRevision(op.getRequestPut().getKey()) != 0);
+            EtcdError.LEASE_EXISTS.throwIf(options.getTtlSeconds() > 0 && leases.exists(options.getLeaseId()));
+        }
+    }
+
+    /**
+     * Rejects a put with ignore_value or ignore_lease whose key an earlier operation deletes. Validation catches most of these;
+     * the rest would have no previous key-value (spec TX-5).
+     */
+    private static void checkDeletedEarlier(List<RequestOp> ops) {
+        var deleted = new ArrayList<KeyRange>();
+        var putSince = new HashSet<ByteString>();
+        for (var op : ops) {
+            var key = op.getRequestPut().getKey();
+            if (op.hasRequestDeleteRange()) {
+                var delete = op.getRequestDeleteRange();
+                deleted.add(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
+                putSince.removeIf(deleted.getLast()::contains);
+            } else if (op.hasRequestPut() && putSince.add(key) && needsPrevious(op.getRequestPut())) {
+                EtcdError.KEY_NOT_FOUND.throwIf(deleted.stream().anyMatch(range -> range.contains(key)));
+            }
+        }
+    }
+}

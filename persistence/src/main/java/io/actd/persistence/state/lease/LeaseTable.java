@@ -1,0 +1,212 @@
+package io.actd.persistence.state.lease;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.mvcc.PackedKeyMap;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.lease.Lease;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases and their attached keys. Leases are records of bucket lease (spec FM-69); attachments are stored only in
+ * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
+ */
+public final class LeaseTable implements LeaseView {
+    private static final class LeaseEntry {
+        final long leaseId;
+        final long ttlSeconds;
+        final long grantId;
+        volatile long remainingSeconds;
+
+        LeaseEntry(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
+            this.leaseId = leaseId;
+            this.ttlSeconds = ttlSeconds;
+            this.grantId = grantId;
+            this.remainingSeconds = remainingSeconds;
+        }
+
+        LeaseInfo info() {
+            return new LeaseInfo(leaseId, ttlSeconds, remainingSeconds, grantId);
+        }
+    }
+
+    private final BufferedBackend backend;
+    private final ConcurrentMap<Long, LeaseEntry> leases = new ConcurrentHashMap<>();
+    /** The lease of each key that has one (spec L-9). */
+    private final PackedKeyMap leaseByKey = new PackedKeyMap();
+    /** The reverse index: a set of lease IDs, each followed by a key. */
+    private final PackedKeyMap keysByLease = new PackedKeyMap();
+
+    /** The implicit leases that have lost a key to the current command. */
+    private final TreeSet<Long> shrunk = new TreeSet<>();
+
+    private final List<LeaseChange> changes = new ArrayList<>();
+
+    /** The minimum that applies until the cluster carries limits in the log. */
+    final long localMinTtlSeconds;
+
+    private LeaseTable(BufferedBackend backend, long localMinTtlSeconds) {
+        this.backend = backend;
+        this.localMinTtlSeconds = localMinTtlSeconds;
+    }
+
+    /** Loads the stored leases. The caller attaches their keys while it loads the key-values. */
+    public static LeaseTable load(BufferedBackend backend, long localMinTtlSeconds) {
+        var table = new LeaseTable(backend, localMinTtlSeconds);
+        RecordCodec.forEach(backend, Bucket.LEASE, (key, value) -> {
+            var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
+            table.leases.put(
+                    record.getID(),
+                    new LeaseEntry(record.getID(), record.getTTL(), record.getRemainingTTL(), record.getGrantId()));
+        });
+        return table;
+    }
+
+    @Override
+    public @Nullable LeaseInfo find(long leaseId) {
+        var lease = leases.get(leaseId);
+        return lease == null ? null : lease.info();
+    }
+
+    @Override
+    public int count() {
+        return leases.size();
+    }
+
+    @Override
+    public List<LeaseInfo> all() {
+        var all = new ArrayList<LeaseInfo>();
+        for (LeaseEntry lease : leases.values()) all.add(lease.info());
+        all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
+        return all;
+    }
+
+    /** Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all leases. */
+    List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
+        var first = new TreeMap<Long, LeaseInfo>();
+        for (LeaseEntry lease : leases.values()) {
+            long id = lease.leaseId;
+            if (id < fromId || (first.size() == limit && id > first.lastKey()) || !filter.test(id)) continue;
+            first.put(id, lease.info());
+            if (first.size() > limit) first.pollLastEntry();
+        }
+        return List.copyOf(first.values());
+    }
+
+    @Override
+    public Iterable<ByteString> keysOf(long leaseId) {
+        var prefix = attachment(leaseId, ByteString.EMPTY);
+        return () -> Stream.iterate(
+                        keysByLease.ceilingKey(prefix),
+                        found -> found != null && Arrays.equals(found, 0, Long.BYTES, prefix, 0, Long.BYTES),
+                        found -> keysByLease.ceilingKey(Arrays.copyOf(found, found.length + 1)))
+                .map(found -> ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES))
+                .iterator();
+    }
+
+    /** An estimate of the heap that leases and their keys take on a leader, in bytes. */
+    public long heapBytes() {
+        return LeaseGrant.COST.heapBytes() * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
+    }
+
+    public boolean exists(long leaseId) {
+        return leases.containsKey(leaseId);
+    }
+
+    public void grant(long leaseId, long ttlSeconds, long grantId) {
+        store(new LeaseEntry(leaseId, ttlSeconds, 0, grantId));
+        changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+    }
+
+    /**
+     * Returns whether the lease exists and has the grant ID at this position, if there are any. A client may revoke a lease and grant
+     * the same ID again while the leader's expiry or checkpoint of the old lease is still being proposed.
+     */
+    boolean hasGrant(long leaseId, List<Long> grantIds, int position) {
+        var lease = leases.get(leaseId);
+        return lease != null && (grantIds.isEmpty() || grantIds.get(position) == lease.grantId);
+    }
+
+    /** Records the remaining TTL of an existing lease, or clears it if it is 0 (spec L-7). */
+    void checkpoint(long leaseId, long remainingSeconds) {
+        var lease = Objects.requireNonNull(leases.get(leaseId));
+        lease.remainingSeconds = remainingSeconds;
+        store(lease);
+        changes.add(new LeaseChange.Checkpointed(leaseId, remainingSeconds));
+    }
+
+    /** Removes a lease whose keys are already deleted. */
+    void remove(long leaseId) {
+        leases.remove(leaseId);
+        changes.add(new LeaseChange.Revoked(leaseId));
+        backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
+    }
+
+    /** The key belongs to the lease of its last put (spec L-9); 0 and unknown leases count as none. */
+    public void attach(ByteString key, long leaseId) {
+        long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
+        if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
+        long previous = leaseByKey.put(key.toByteArray(), next);
+        if (previous == next) return;
+        if (previous != 0) {
+            keysByLease.put(attachment(previous, key), 0);
+            var left = find(previous);
+            if (left != null && left.isImplicit()) shrunk.add(previous);
+        }
+        if (next != 0) keysByLease.put(attachment(next, key), 1);
+    }
+
+    /**
+     * Ends a command, and returns what it has done to leases. First removes the implicit leases that have lost their last key, so that
+     * there are never more of them than keys. That cannot happen earlier, because a txn may detach one key and attach another.
+     */
+    public List<LeaseChange> commit() {
+        for (var id = shrunk.pollFirst(); id != null; id = shrunk.pollFirst()) {
+            if (exists(id) && !keysOf(id).iterator().hasNext()) remove(id);
+        }
+        if (changes.isEmpty()) return List.of();
+        var committed = List.copyOf(changes);
+        changes.clear();
+        return committed;
+    }
+
+    public void detach(ByteString key) {
+        attach(key, 0);
+    }
+
+    private static byte[] attachment(long leaseId, ByteString key) {
+        var out = ByteBuffer.allocate(Long.BYTES + key.size()).putLong(leaseId);
+        key.copyTo(out);
+        return out.array();
+    }
+
+    private void store(LeaseEntry lease) {
+        leases.put(lease.leaseId, lease);
+        var record = Lease.newBuilder()
+                .setID(lease.leaseId)
+                .setTTL(lease.ttlSeconds)
+                .setRemainingTTL(lease.remainingSeconds)
+                .setGrantId(lease.grantId)
+                .build();
+        backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId), record.toByteArray());
+    }
+
+    /** Returns the table of a state. */
+    public static LeaseTable of(State state) {
+        return state.table(LeaseTable.class);
+    }
+}

@@ -1,0 +1,42 @@
+package io.actd.persistence.state.quota;
+
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.Query;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.QuotaListRequest;
+import io.actd.protocol.extension.QuotaListResponse;
+
+/** Lists the quotas of the prefixes that the caller may read, with their usage. */
+public record QuotaList(QuotaListRequest request) implements Query {
+
+    @Override
+    public Policy policy() {
+        var consistency = Consistency.of(request.getSerializable());
+        return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public Result read(State state, Permissions caller) {
+        var response = QuotaListResponse.newBuilder().setHeader(state.header());
+        for (var usage : QuotaTable.of(state).list()) {
+            if (caller.mayRead(KeyRange.ofPrefix(usage.getQuota().getPrefix()))) response.addQuotas(usage);
+        }
+        return Result.of(response);
+    }
+}
