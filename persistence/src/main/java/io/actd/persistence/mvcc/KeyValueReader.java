@@ -43,8 +43,9 @@ final class KeyValueReader {
             var record = new byte[selection.recordBytes(i)];
             if (copyIfCached(selection, i, record, 0, misses)) keyValues[i] = KeyValueDecoder.parse(record);
         }
-        boolean complete = fetch(misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
-        return complete ? List.of(keyValues) : null;
+        boolean complete = misses.isEmpty()
+                || fetch(misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
+        return complete ? Arrays.asList(keyValues) : null;
     }
 
     /** Like {@link #getAll}, but returns the key-values as the protobuf field with this number, without decoding them. */

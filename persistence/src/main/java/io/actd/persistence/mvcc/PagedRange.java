@@ -20,13 +20,9 @@ public final class PagedRange {
      * @param maxRecordBytes the length of the largest one
      */
     public record Size(long fieldBytes, int maxRecordBytes) {
-        /** No key-values. */
-        public static final Size ZERO = new Size(0, 0);
-
-        /** Returns the size with one more key-value of this length. */
-        public Size plus(int recordBytes) {
-            long prefixBytes = 1L + CodedOutputStream.computeUInt32SizeNoTag(recordBytes);
-            return new Size(fieldBytes + prefixBytes + recordBytes, Math.max(maxRecordBytes, recordBytes));
+        /** Returns what a key-value of this length adds to the field. */
+        public static long fieldBytesOf(int recordBytes) {
+            return 1L + CodedOutputStream.computeUInt32SizeNoTag(recordBytes) + recordBytes;
         }
     }
 
@@ -53,15 +49,17 @@ public final class PagedRange {
     /** Returns the size of the first {@code limit} key-values of the whole range. Reads only the index. */
     public Size size(long limit) {
         long found = 0;
-        var size = Size.ZERO;
+        long bytes = 0;
+        int maxRecordBytes = 0;
         for (var keys = cursor(range); found < limit && keys.next(); ) {
             var history = keys.history();
             int at = revision.liveIn(history);
             if (at < 0) continue;
             found++;
-            size = size.plus(history.recordBytes(at));
+            bytes += Size.fieldBytesOf(history.recordBytes(at));
+            maxRecordBytes = Math.max(maxRecordBytes, history.recordBytes(at));
         }
-        return txn.validated(size);
+        return txn.validated(new Size(bytes, maxRecordBytes));
     }
 
     /** Returns true if a page has reached the end of the range. Otherwise the next page may still be empty. */

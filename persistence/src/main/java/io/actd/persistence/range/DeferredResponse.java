@@ -172,7 +172,10 @@ public final class DeferredResponse {
         var scan = new RangeScan(txn, read, bytes -> {});
         var kvs = scan.readAll();
         if (response instanceof RangeResponse range)
-            return scan.summarize(range.toBuilder().addAllKvs(kvs)).build();
+            return scan.summarize(RangeResponse.newBuilder()
+                            .setHeader(range.getHeader())
+                            .addAllKvs(kvs))
+                    .build();
         if (kvs.isEmpty()) return response;
         return response instanceof PutResponse put
                 ? put.toBuilder().setPrevKv(kvs.getFirst()).build()

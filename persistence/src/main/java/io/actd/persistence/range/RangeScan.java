@@ -75,11 +75,15 @@ public final class RangeScan {
     /** Returns the size of the result. Reads only the index if the key-values are sent as they are stored. */
     PagedRange.Size measure() {
         if (isAsStored()) return pages.size(limit(request));
-        var size = PagedRange.Size.ZERO;
+        long bytes = 0;
+        int maxRecordBytes = 0;
         while (!isFinished()) {
-            for (var keyValue : next(ResponseReader.CHUNK_BYTES)) size = size.plus(keyValue.getSerializedSize());
+            for (var keyValue : next(ResponseReader.CHUNK_BYTES)) {
+                bytes += PagedRange.Size.fieldBytesOf(keyValue.getSerializedSize());
+                maxRecordBytes = Math.max(maxRecordBytes, keyValue.getSerializedSize());
+            }
         }
-        return size;
+        return new PagedRange.Size(bytes, maxRecordBytes);
     }
 
     /** Starts again at the first key-value, to send a result of the measured size. */
