@@ -1,6 +1,8 @@
 package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
@@ -16,15 +18,21 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plain HTTP side of the client port, read by the JDK's client. */
 class HttpEndpointsTest {
@@ -239,6 +247,89 @@ class HttpEndpointsTest {
         var options = send("OPTIONS", "/v3/kv/range");
         assertEquals(200, options.statusCode());
         assertEquals("", options.body());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://bad.example",
+                "null",
+                "http://127.0.0.1",
+                "https://127.0.0.1:PORT",
+                "http://good.example.bad.example"
+            })
+    void writeFromForeignOrigin_isRefusedAndWritesNothing(String origin) throws Exception {
+        long revision = server.member().state().store().revision();
+        var header = origin.replace("PORT", String.valueOf(server.port()));
+
+        assertEquals(403, write("POST", "/v3/kv/put", "Origin", header));
+        assertEquals(403, write("POST", "/v3beta/kv/put", "Origin", header));
+        assertEquals(403, write("PUT", "/v1/kv/a", "Origin", header));
+        assertEquals(revision, server.member().state().store().revision());
+    }
+
+    @Test
+    void writeFromListedOrOwnOrigin_isApplied() throws Exception {
+        assertEquals(200, write("POST", "/v3/kv/put", "Origin", "http://good.example", "Sec-Fetch-Site", "cross-site"));
+        assertEquals(200, write("POST", "/v3/kv/put", "Origin", "http://127.0.0.1:" + server.port()));
+        assertEquals(
+                200, write("POST", "/v3/kv/put", "Origin", "https://proxy.example", "Sec-Fetch-Site", "same-origin"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https://[::1]:2379", "https://actd.example", "http://127.0.0.1"})
+    void ownOriginWithIpv6OrDefaultPort_isServed(String origin) throws Exception {
+        var request = org.apache.pekko.http.javadsl.model.HttpRequest.GET(origin + "/version")
+                .addHeader(RawHeader.create("Origin", origin));
+        var response = server.api().handler(TrafficType.ALL).apply(request);
+        assertEquals(200, response.toCompletableFuture().get().status().intValue());
+    }
+
+    @Test
+    void foreignPageWithoutOriginHeader_mayLinkButNotEmbed() throws Exception {
+        assertEquals(
+                403,
+                send("GET", "/v1/kv/a", "Sec-Fetch-Site", "same-site", "Sec-Fetch-Dest", "image")
+                        .statusCode());
+        assertEquals(
+                200,
+                send("GET", "/ui/", "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", "document")
+                        .statusCode());
+        assertEquals(403, write("POST", "/v3/kv/put", "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", "document"));
+    }
+
+    @Test
+    void webSocketFromForeignOrigin_isNotUpgraded() throws Exception {
+        openWebSocket("http://good.example");
+        var failure = assertThrows(ExecutionException.class, () -> openWebSocket("http://bad.example"));
+        var handshake = assertInstanceOf(WebSocketHandshakeException.class, failure.getCause());
+        assertEquals(403, handshake.getResponse().statusCode());
+    }
+
+    private static void openWebSocket(String origin) throws Exception {
+        var client = HttpClient.newHttpClient();
+        try {
+            client.newWebSocketBuilder()
+                    .header("Origin", origin)
+                    .buildAsync(
+                            URI.create("ws://127.0.0.1:" + server.port() + "/v3/watch"), new WebSocket.Listener() {})
+                    .get()
+                    .abort();
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    /** Returns the status of a put with a content type that needs no preflight request. */
+    private static int write(String method, String path, String... headers) throws Exception {
+        try (var client = HttpClient.newHttpClient()) {
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+                    .method(method, HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                    .header("Content-Type", "text/plain")
+                    .headers(headers);
+            return client.send(request.build(), HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
+        }
     }
 
     @Test

@@ -78,7 +78,7 @@ public record ApiConfig(
     /**
      * Access to the HTTP endpoints.
      *
-     * @param corsOrigins the origins that may read responses; {@code *} for all (spec OP-77)
+     * @param corsOrigins the other origins whose pages may send requests; {@code *} for all (spec OP-77)
      * @param hostWhitelist the host names that are served without TLS; empty or {@code *} for all (spec OP-78)
      */
     public record HttpAccess(Set<String> corsOrigins, Set<String> hostWhitelist) {

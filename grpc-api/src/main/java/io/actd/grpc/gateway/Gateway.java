@@ -46,7 +46,7 @@ public final class Gateway {
     }
 
     /** The OpenAPI document of the methods served here. */
-    public byte[] openApi(String version) {
+    public String openApi(String version) {
         return OpenApi.of(version, Maps.transformValues(Routes.BY_PATH, RpcMethod::descriptor));
     }
 

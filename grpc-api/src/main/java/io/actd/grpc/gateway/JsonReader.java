@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -17,6 +18,10 @@ import io.actd.grpc.call.NestedMessageCounter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,8 @@ final class JsonReader {
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
+
+    private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
 
     private final JsonParser in;
     private final NestedMessageCounter nested = new NestedMessageCounter();
@@ -81,18 +88,17 @@ final class JsonReader {
 
     /** Reads the fields of a message, from after the opening brace to the closing brace. */
     private void fields(Message.Builder message) throws IOException {
-        var type = JsonType.of(message.getDescriptorForType());
-        long seen = 0;
+        var byName = FIELDS.computeIfAbsent(message.getDescriptorForType(), JsonReader::fieldsByName);
+        var seen = new BitSet();
         while (next() != JsonToken.END_OBJECT) {
-            var field = type.field(in.currentName());
+            var field = byName.get(in.currentName());
             var value = next();
             if (field == null) {
                 skip();
                 continue;
             }
-            long bit = 1L << field.getIndex();
-            if ((seen & bit) != 0) throw invalid("proto: duplicate field \"" + in.currentName() + "\"");
-            seen |= bit;
+            if (seen.get(field.getIndex())) throw invalid("proto: duplicate field \"" + in.currentName() + "\"");
+            seen.set(field.getIndex());
             if (value == JsonToken.VALUE_NULL) continue;
             var oneof = field.getContainingOneof();
             if (oneof != null && message.hasOneof(oneof)) {
@@ -102,6 +108,16 @@ final class JsonReader {
             if (field.isRepeated()) list(message, field);
             else set(message, field);
         }
+    }
+
+    /** A field may have its proto name or its JSON name. */
+    private static Map<String, FieldDescriptor> fieldsByName(Descriptor message) {
+        var byName = new HashMap<String, FieldDescriptor>();
+        for (var field : message.getFields()) {
+            byName.put(field.getName(), field);
+            byName.put(field.getJsonName(), field);
+        }
+        return byName;
     }
 
     /** Skips the value of an unknown field, which must still be valid JSON. */

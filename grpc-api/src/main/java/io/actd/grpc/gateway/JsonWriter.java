@@ -31,13 +31,7 @@ final class JsonWriter {
 
     /** One line of a stream: {@code {"result":…}}. */
     static byte[] result(Message message) {
-        return toBytes(message.getSerializedSize(), out -> {
-            out.writeStartObject();
-            out.writeFieldName("result");
-            write(message, out);
-            out.writeEndObject();
-            out.writeRaw('\n');
-        });
+        return line("result", message.getSerializedSize(), out -> write(message, out));
     }
 
     /** {@code {"code":…,"message":…}}, a {@code google.rpc.Status}. */
@@ -47,10 +41,14 @@ final class JsonWriter {
 
     /** The last line of a stream that failed. */
     static byte[] error(GrpcStatus status) {
-        return toBytes(status.message().length(), out -> {
+        return line("error", status.message().length(), out -> write(status, out));
+    }
+
+    private static byte[] line(String field, int messageBytes, Content value) {
+        return toBytes(messageBytes, out -> {
             out.writeStartObject();
-            out.writeFieldName("error");
-            write(status, out);
+            out.writeFieldName(field);
+            value.write(out);
             out.writeEndObject();
             out.writeRaw('\n');
         });

@@ -2,8 +2,10 @@ package io.actd.grpc.http;
 
 import java.util.Arrays;
 import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 import scala.collection.immutable.List;
@@ -41,12 +43,36 @@ final class AccessRules {
     }
 
     /**
-     * Adds the CORS headers for allowed origins. Other origins get a response too, but browsers do not let them read
-     * it.
+     * Returns false for a browser's request on behalf of a page whose origin is neither listed nor this server's own.
+     * Withholding the CORS headers is not enough: a form, a {@code text/plain} POST and a WebSocket need no preflight
+     * request. Pages cannot set the headers that this method reads (Fetch Standard; Fetch Metadata Request Headers).
      */
+    boolean allowsOrigin(HttpRequest request) {
+        if (origins.contains(ANY)) return true;
+        var site = header(request, "Sec-Fetch-Site");
+        // The browser's own comparison also holds behind a proxy that changes the scheme or the host.
+        if (site.equals("same-origin")) return true;
+        var origin = header(request, "Origin");
+        if (!origin.isEmpty()) return origins.contains(origin) || origin.equalsIgnoreCase(originOf(request.getUri()));
+        boolean link = request.method().equals(HttpMethods.GET)
+                && header(request, "Sec-Fetch-Dest").equals("document");
+        return site.isEmpty() || site.equals("none") || link;
+    }
+
+    private static String originOf(Uri uri) {
+        int defaultPort = uri.getScheme().equals("https") ? 443 : 80;
+        return uri.getScheme() + "://" + uri.host() + (uri.port() == defaultPort ? "" : ":" + uri.port());
+    }
+
+    /** Returns "" if the request has no such header. */
+    static String header(HttpRequest request, String name) {
+        return request.getHeader(name).map(header -> header.value()).orElse("");
+    }
+
+    /** Adds the CORS headers if the request's origin is listed. */
     HttpResponse withCors(HttpRequest request, HttpResponse response) {
         if (origins.contains(ANY)) return with(ANY_ORIGIN_HEADERS, response);
-        var origin = request.getHeader("Origin").map(header -> header.value()).orElse("");
+        var origin = header(request, "Origin");
         return origins.contains(origin) ? with(cors(origin), response) : response;
     }
 

@@ -1,5 +1,17 @@
 package io.actd.grpc.http;
 
+import static io.actd.grpc.http.HttpResponses.onlyGet;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.head;
+import static org.apache.pekko.http.javadsl.server.Directives.headerValueByName;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.pathSingleSlash;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.remaining;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
 import com.google.common.hash.Hashing;
 import com.google.common.io.Resources;
 import java.io.IOException;
@@ -8,22 +20,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.Route;
 
 /**
  * Serves the static files of the web console under {@code /ui/} (docs/how-to/console.md). The console has no API of its
  * own: it calls the JSON gateway. Only the files listed here are served, and each is read on its first request.
  */
 final class ConsoleEndpoint {
-    private static final String PATH = "/ui/";
     private static final String DIRECTORY = "/io/actd/grpc/console/";
     private static final Set<String> FILES = Set.of(
             "index.html",
@@ -61,7 +73,7 @@ final class ConsoleEndpoint {
                             + " require-trusted-types-for 'script'; trusted-types 'none'"),
             RawHeader.create("X-Frame-Options", "DENY"),
             RawHeader.create("X-Content-Type-Options", "nosniff"),
-            RawHeader.create("Referrer-Policy", "no-referrer"),
+            RawHeader.create("Referrer-Policy", "same-origin"),
             RawHeader.create("Cache-Control", "no-cache"));
 
     private record StaticFile(HttpEntity.Strict entity, String etag) {}
@@ -71,22 +83,28 @@ final class ConsoleEndpoint {
     private ConsoleEndpoint() {}
 
     /** Only browsers are redirected from {@code /}. Other clients get 404, as from etcd. */
-    static boolean serves(HttpRequest request, String path) {
-        return path.startsWith(PATH)
-                || path.equals("/ui")
-                || (path.equals("/") && header(request, "Accept").contains("text/html"));
+    static Route route() {
+        // Relative, so that it also works behind a proxy that adds a prefix.
+        var redirect = getOrHead(request -> HttpResponses.redirect("ui/", false));
+        return concat(
+                pathSingleSlash(
+                        () -> headerValueByName("Accept", types -> types.contains("text/html") ? redirect : reject())),
+                path("ui", () -> redirect),
+                path(
+                        segment("ui").slash(remaining()),
+                        name -> getOrHead(request -> file(request, name.isEmpty() ? "index.html" : name))));
     }
 
-    static HttpResponse get(HttpRequest request, String path) {
-        if (!request.method().equals(HttpMethods.GET) && !request.method().equals(HttpMethods.HEAD))
-            return HttpResponses.methodNotAllowed();
-        // Relative, so that it also works behind a proxy that adds a prefix.
-        if (!path.startsWith(PATH)) return HttpResponses.redirect("ui/", false);
-        var name = path.equals(PATH) ? "index.html" : path.substring(PATH.length());
+    private static Route getOrHead(Function<HttpRequest, HttpResponse> response) {
+        var route = extractRequest(request -> complete(response.apply(request)));
+        return concat(head(() -> route), onlyGet(() -> route));
+    }
+
+    private static HttpResponse file(HttpRequest request, String name) {
         if (!FILES.contains(name) && !LIBRARIES.containsKey(name)) return HttpResponses.notFound();
         var file = LOADED.computeIfAbsent(name, ConsoleEndpoint::load);
         var response = HttpResponse.create().addHeaders(HEADERS).addHeader(RawHeader.create("ETag", file.etag()));
-        return header(request, "If-None-Match").contains(file.etag())
+        return AccessRules.header(request, "If-None-Match").contains(file.etag())
                 ? response.withStatus(StatusCodes.NOT_MODIFIED)
                 : response.withEntity(file.entity());
     }
@@ -107,9 +125,5 @@ final class ConsoleEndpoint {
         return extension.equals("svg")
                 ? HttpResponses.type("image", "svg+xml")
                 : HttpResponses.type("text", extension.equals("js") ? "javascript" : extension, "charset", "utf-8");
-    }
-
-    private static String header(HttpRequest request, String name) {
-        return request.getHeader(name).map(HttpHeader::value).orElse("");
     }
 }

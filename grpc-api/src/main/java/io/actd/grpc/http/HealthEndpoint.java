@@ -1,5 +1,9 @@
 package io.actd.grpc.http;
 
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.parameterList;
+import static org.apache.pekko.http.javadsl.server.Directives.parameterOptional;
+
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.protobuf.Message;
 import io.actd.actors.request.RequestProcessor;
@@ -7,12 +11,12 @@ import io.actd.actors.request.RpcException;
 import io.actd.actors.request.maintenance.HealthRead;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmType;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.Query;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +40,17 @@ final class HealthEndpoint {
         this.serving = serving;
     }
 
-    CompletionStage<HttpResponse> get(Query query) {
-        boolean serializable = query.get("serializable").filter("true"::equals).isPresent();
-        var alarm = alarm(QueryParameters.all(query, "exclude"));
+    Route route() {
+        return parameterList(
+                "exclude",
+                excluded -> parameterOptional(
+                        "serializable",
+                        serializable -> completeWithFuture(
+                                check(excluded, serializable.orElse("").equals("true")))));
+    }
+
+    private CompletionStage<HttpResponse> check(List<String> excluded, boolean serializable) {
+        var alarm = alarm(excluded);
         if (!alarm.isEmpty()) return CompletableFuture.completedFuture(respond(alarm));
         if (!serializable && !processor.info().hasLeader()) {
             return CompletableFuture.completedFuture(respond("RAFT NO LEADER"));
@@ -50,7 +62,7 @@ final class HealthEndpoint {
         });
     }
 
-    private String alarm(Set<String> excluded) {
+    private String alarm(List<String> excluded) {
         if (processor.info().isCorrupt()) return "ALARM " + AlarmType.CORRUPT;
         for (var active : processor.info().alarms()) {
             var type = active.getAlarm();

@@ -1,12 +1,18 @@
 package io.actd.grpc.http;
 
+import static io.actd.grpc.http.HttpResponses.onlyGet;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
+import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.plain.PlainApi;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -15,12 +21,19 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Materializer;
 import org.jspecify.annotations.Nullable;
 
-/** Everything on the client port that is not gRPC (spec operations.md §7.2). */
+/**
+ * Everything on the client port that is not gRPC (spec operations.md §7.2).
+ *
+ * <p>The JSON gateway and the plain HTTP API are selected ahead of the {@link Route}, by the path as the client wrote it.
+ * Directives match a normalized path, which may name another key.
+ */
 public final class HttpEndpoints {
-    private static final String OPEN_API = "/openapi.json";
+    private static final String FOREIGN_ORIGIN = "actd: the origin of this request is not in --cors\n";
     private static final String COMMON_NAME_IGNORED =
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
@@ -28,14 +41,10 @@ public final class HttpEndpoints {
     private final ApiConfig config;
     private final Materializer materializer;
     private final AccessRules access;
-    private final HealthEndpoint health;
-    private final ProbeEndpoints probes;
-    private final MetricsEndpoint metricsEndpoint;
     private final @Nullable Gateway gateway;
     private final @Nullable PlainApi plain;
-    private final @Nullable String openApi;
     private final boolean clientCertAuth;
-    private final boolean console;
+    private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
 
     /**
      * @param gateway null if the gateway is disabled
@@ -54,17 +63,32 @@ public final class HttpEndpoints {
         this.gateway = gateway;
         this.plain = plain;
         this.clientCertAuth = config.auth().clientCertAuth();
-        this.console = gateway != null && config.features().contains(ApiConfig.ApiFeature.CONSOLE);
-        this.openApi =
-                gateway == null ? null : new String(gateway.openApi(config.serverVersion()), StandardCharsets.UTF_8);
         this.processor = processor;
         this.config = config;
         this.materializer = materializer;
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
-        this.health = new HealthEndpoint(processor, metrics, serving);
-        this.probes = new ProbeEndpoints(processor, metrics, serving);
-        this.metricsEndpoint = new MetricsEndpoint(metrics);
+        this.routes = route(metrics, serving).handler(materializer.system());
+    }
+
+    private Route route(ApiMetrics metrics, BooleanSupplier serving) {
+        var health = new HealthEndpoint(processor, metrics, serving);
+        var exposition = new MetricsEndpoint(metrics);
+        return concat(
+                path("health", () -> onlyGet(health::route)),
+                new ProbeEndpoints(processor, metrics, serving).route(),
+                path("metrics", () -> extractRequest(request -> complete(exposition.get(request)))),
+                path("version", () -> onlyGet(() -> complete(version()))),
+                path(segment("debug").slash("vars"), () -> onlyGet(() -> complete(DebugVarsEndpoint.get()))),
+                gateway == null ? reject() : gatewayPages(gateway),
+                complete(HttpResponses.notFound()));
+    }
+
+    private Route gatewayPages(Gateway described) {
+        var openApi = HttpResponses.json(described.openApi(config.serverVersion()));
+        return concat(
+                path("openapi.json", () -> onlyGet(() -> complete(openApi))),
+                config.features().contains(ApiConfig.ApiFeature.CONSOLE) ? ConsoleEndpoint.route() : reject());
     }
 
     /** Returns the endpoints of a port that serves only health, version and metrics. */
@@ -90,6 +114,7 @@ public final class HttpEndpoints {
         if (request.method().equals(HttpMethods.OPTIONS)) {
             return completed(request, access.withCors(request, HttpResponse.create()));
         }
+        if (!access.allowsOrigin(request)) return completed(request, HttpResponses.plainText(403, FOREIGN_ORIGIN));
         return respond(request).thenApply(response -> access.withCors(request, response));
     }
 
@@ -118,28 +143,11 @@ public final class HttpEndpoints {
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(materializer);
-        if (console && ConsoleEndpoint.serves(request, target.path()))
-            return completed(ConsoleEndpoint.get(request, target.path()));
-        return serveEndpoint(request, target.path());
-    }
-
-    private CompletionStage<HttpResponse> serveEndpoint(HttpRequest request, String path) {
-        boolean known =
-                switch (path) {
-                    case "/health", "/version", "/metrics", "/debug/vars" -> true;
-                    case OPEN_API -> openApi != null;
-                    default -> probes.serves(path);
-                };
-        if (!known) return completed(HttpResponses.notFound());
-        if (path.equals("/metrics")) return completed(metricsEndpoint.get(request));
-        if (!request.method().equals(HttpMethods.GET)) return completed(HttpResponses.methodNotAllowed());
-        return switch (path) {
-            case "/health" -> health.get(request.getUri().query());
-            case "/version" -> completed(version());
-            case "/debug/vars" -> completed(DebugVarsEndpoint.get());
-            case OPEN_API -> completed(HttpResponses.json(String.valueOf(openApi)));
-            default -> probes.get(path, request.getUri().query());
-        };
+        try {
+            return routes.apply(request);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private HttpResponse version() {
@@ -152,10 +160,6 @@ public final class HttpEndpoints {
 
     private CompletionStage<HttpResponse> completed(HttpRequest request, HttpResponse response) {
         request.discardEntityBytes(materializer);
-        return completed(response);
-    }
-
-    private static CompletionStage<HttpResponse> completed(HttpResponse response) {
         return CompletableFuture.completedFuture(response);
     }
 }

@@ -1,8 +1,13 @@
 package io.actd.grpc.http;
 
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -11,6 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.Route;
 
 /** Builds the responses that the HTTP endpoints have in common. */
 final class HttpResponses {
@@ -54,8 +60,13 @@ final class HttpResponses {
         return plainText(404, "404 page not found\n");
     }
 
+    /** Serves GET with the inner route, and any other method as etcd does. */
+    static Route onlyGet(Supplier<Route> inner) {
+        return concat(get(inner), complete(methodNotAllowed()));
+    }
+
     /** Spec OP-70. */
-    static HttpResponse methodNotAllowed() {
+    private static HttpResponse methodNotAllowed() {
         return plainText(StatusCodes.METHOD_NOT_ALLOWED.intValue(), "Method Not Allowed\n")
                 .addHeaders(List.<HttpHeader>of(RawHeader.create("Allow", "GET")));
     }

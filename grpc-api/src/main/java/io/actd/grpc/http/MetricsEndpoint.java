@@ -33,21 +33,15 @@ final class MetricsEndpoint {
     }
 
     HttpResponse get(HttpRequest request) {
-        boolean protobuf = accepts(request, "Accept", "io.prometheus.client.MetricFamily");
+        boolean protobuf = AccessRules.header(request, "Accept").contains("io.prometheus.client.MetricFamily");
         var type = protobuf ? PROTOBUF : PROMETHEUS;
         var bytes = metrics.exposition(protobuf ? ApiMetrics.Format.PROTOBUF : ApiMetrics.Format.TEXT);
         if (bytes == null) return HttpResponses.notFound();
-        boolean gzip = accepts(request, "Accept-Encoding", "gzip");
+        boolean gzip = AccessRules.header(request, "Accept-Encoding").contains("gzip");
         if (!gzip) return HttpResponse.create().withEntity(HttpEntities.create(type, bytes));
         return HttpResponse.create()
                 .addHeader(RawHeader.create("Content-Encoding", "gzip"))
                 .withEntity(HttpEntities.create(type, compressed(bytes)));
-    }
-
-    private static boolean accepts(HttpRequest request, String header, String token) {
-        return request.getHeader(header)
-                .filter(value -> value.value().contains(token))
-                .isPresent();
     }
 
     private static byte[] compressed(byte[] bytes) {

@@ -1,5 +1,13 @@
 package io.actd.grpc.http;
 
+import static io.actd.grpc.http.HttpResponses.onlyGet;
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.parameterMultiMap;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.pathEnd;
+import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
@@ -8,13 +16,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.Query;
-import org.jspecify.annotations.Nullable;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,31 +48,42 @@ final class ProbeEndpoints {
     private final RequestProcessor processor;
     private final ApiMetrics metrics;
     private final BooleanSupplier serving;
-    private final Map<String, Map<String, Supplier<CompletionStage<String>>>> probes;
 
     ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
         this.processor = processor;
         this.metrics = metrics;
         this.serving = serving;
+    }
+
+    Route route() {
+        Supplier<CompletionStage<String>> serializable = () -> HealthEndpoint.read(processor, true);
         var ready = new LinkedHashMap<String, Supplier<CompletionStage<String>>>();
         ready.put("data_corruption", this::corruption);
-        ready.put("serializable_read", () -> HealthEndpoint.read(processor, true));
+        ready.put("serializable_read", serializable);
         ready.put("linearizable_read", () -> HealthEndpoint.read(processor, false));
         ready.put("non_learner", this::learner);
-        this.probes = Map.of(
-                "livez", Map.of("serializable_read", () -> HealthEndpoint.read(processor, true)), "readyz", ready);
+        return concat(probe("livez", Map.of("serializable_read", serializable)), probe("readyz", ready));
     }
 
-    /** True if the path is a probe or one of its checks. */
-    boolean serves(String path) {
-        return checks(path) != null;
+    /** {@code /TYPE} runs all checks, {@code /TYPE/NAME} one. */
+    private Route probe(String type, Map<String, Supplier<CompletionStage<String>>> checks) {
+        return pathPrefix(
+                type,
+                () -> concat(
+                        pathEnd(() -> serve("/" + type, checks)),
+                        path(name -> checks.containsKey(name)
+                                ? serve("/" + type + "/" + name, Map.of(name, checks.get(name)))
+                                : reject())));
     }
 
-    CompletionStage<HttpResponse> get(String path, Query query) {
-        var checks = checks(path);
-        if (checks == null) return CompletableFuture.completedFuture(HttpResponses.notFound());
+    private Route serve(String path, Map<String, Supplier<CompletionStage<String>>> checks) {
+        return onlyGet(() -> parameterMultiMap(query -> completeWithFuture(run(path, checks, query))));
+    }
+
+    private CompletionStage<HttpResponse> run(
+            String path, Map<String, Supplier<CompletionStage<String>>> checks, Map<String, List<String>> query) {
         var remaining = new LinkedHashMap<>(checks);
-        for (var excluded : QueryParameters.all(query, "exclude")) {
+        for (var excluded : Set.copyOf(query.getOrDefault("exclude", List.of()))) {
             if (remaining.remove(excluded) == null) log.warn("{} has no check {} to exclude", path, excluded);
         }
         CompletionStage<List<CheckResult>> results = CompletableFuture.completedFuture(new ArrayList<>());
@@ -72,21 +91,12 @@ final class ProbeEndpoints {
             var outcome = check.getValue().get().thenApply(error -> new CheckResult(check.getKey(), error));
             results = results.thenCombine(outcome, ProbeEndpoints::with);
         }
-        return results.thenApply(all -> respond(path, all, QueryParameters.has(query, "verbose")));
+        return results.thenApply(all -> respond(path, all, query.containsKey("verbose")));
     }
 
     private static List<CheckResult> with(List<CheckResult> results, CheckResult next) {
         results.add(next);
         return results;
-    }
-
-    /** {@code /readyz} has all checks, {@code /readyz/NAME} one; null if there is no such path. */
-    private @Nullable Map<String, Supplier<CompletionStage<String>>> checks(String path) {
-        var parts = path.substring(1).split("/", -1);
-        var probe = probes.get(parts[0]);
-        if (probe == null || parts.length == 1) return probe;
-        var check = parts.length == 2 ? probe.get(parts[1]) : null;
-        return check == null ? null : Map.of(parts[1], check);
     }
 
     private HttpResponse respond(String path, List<CheckResult> results, boolean verbose) {

@@ -143,16 +143,16 @@ final class RequestHead {
             var absolute = Uri.create(target, StandardCharsets.UTF_8, Uri.RELAXED);
             return absolute.isAbsolute() ? absolute.scheme(scheme) : absolute;
         }
-        var origin = origin();
+        var origin = origin(scheme);
         return Uri.create(scheme + "://host" + target, StandardCharsets.UTF_8, Uri.RELAXED)
                 .host(origin.host())
                 .port(origin.port());
     }
 
     /** An absent or malformed authority becomes a host that does not exist. HTTP/1.0 needs none. */
-    private Uri origin() {
+    private Uri origin(String scheme) {
         try {
-            var origin = authority == null ? UNKNOWN_HOST : Uri.create("http://" + authority);
+            var origin = authority == null ? UNKNOWN_HOST : Uri.create(scheme + "://" + authority);
             return origin.host().isEmpty() ? UNKNOWN_HOST : origin;
         } catch (IllegalUriException e) {
             return UNKNOWN_HOST;

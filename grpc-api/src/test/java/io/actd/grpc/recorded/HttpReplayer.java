@@ -69,6 +69,7 @@ final class HttpReplayer implements AutoCloseable {
             try {
                 if (step.has("stream")) stream(step);
                 else if (step.has("http")) overHttp2(step);
+                else if (isFromForeignOrigin(step)) assertRefused(call(step));
                 else checkResponse(step, call(step));
                 if (text(step, "path").equals("/v3/cluster/member/add")) bindDisksOfNewVoters();
             } catch (Exception | AssertionError e) {
@@ -85,6 +86,19 @@ final class HttpReplayer implements AutoCloseable {
         for (var member : server.member().state().members().all()) {
             if (member.getName().isEmpty() && !member.getIsLearner())
                 server.member().changeMembers(new MemberChange.Bind(member.getID(), 1), outcome -> {});
+        }
+    }
+
+    /** etcd executes such a request and only omits the CORS headers; see docs/reference/differences-from-etcd.md. */
+    private static boolean isFromForeignOrigin(JsonNode step) {
+        return step.path("headers").has("Origin")
+                && !text(step, "method").equals("OPTIONS")
+                && !step.path("answerHeaders").has("access-control-allow-origin");
+    }
+
+    private static void assertRefused(HttpCall call) throws Exception {
+        try (call) {
+            assertEquals(403, call.head().status());
         }
     }
 
