@@ -1,15 +1,11 @@
 package io.actd.actors.api;
 
+import io.actd.persistence.wal.WalMetrics;
+
 /** Receives a member's measurements; durations are in nanoseconds. Implementations must be thread-safe and cheap. */
-public interface MemberMetrics {
+public interface MemberMetrics extends WalMetrics {
     /** Ignores every measurement. */
     MemberMetrics NONE = new MemberMetrics() {};
-
-    default void walFsync(long nanos) {}
-
-    default void walWrite(long nanos) {}
-
-    default void walBytes(long bytes) {}
 
     default void backendCommit(long nanos) {}
 

@@ -1,10 +1,12 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.environment.Clock;
+import io.actd.protocol.ServerVersion;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which peers are connected to this member, and for how long without interruption. A peer counts as connected
@@ -19,6 +21,7 @@ public final class PeerConnections {
     private record Activity(long firstNanos, long lastNanos, long disconnects) {}
 
     private final ConcurrentHashMap<Long, Activity> byPeer = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, ServerVersion> versions = new ConcurrentHashMap<>();
     private final Clock clock;
     private final long idleTimeoutNanos;
 
@@ -44,8 +47,19 @@ public final class PeerConnections {
 
     /** Records that this peer announced its shutdown. It counts as disconnected until its next message. */
     public void recordShutdown(long peer) {
+        versions.remove(peer); // it may return with another one
         long silentSince = clock.nanoTime() - idleTimeoutNanos - 1;
         byPeer.computeIfPresent(peer, (id, known) -> new Activity(silentSince, silentSince, known.disconnects()));
+    }
+
+    /** Records the version that this peer has announced. */
+    public void recordVersion(long peer, ServerVersion version) {
+        versions.put(peer, version);
+    }
+
+    /** Null if the peer has announced no version, or is disconnected and so may return with an older one. */
+    public @Nullable ServerVersion versionOf(long peer) {
+        return isConnected(peer) ? versions.get(peer) : null;
     }
 
     /** Stops tracking all peers that are not in this set. */

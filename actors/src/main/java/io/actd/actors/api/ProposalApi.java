@@ -1,11 +1,18 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.state.CommandPayload;
+import io.actd.protocol.api.InternalRaftRequest;
 
 /** Proposes commands for the replicated log. Thread-safe. */
 public interface ProposalApi {
     /** Returns a request id that no member has used before (spec FM-41). */
     long nextRequestId();
+
+    /** Returns a command of the member itself, with a new request id and all permissions (spec A-27). */
+    default CommandPayload internalCommand(InternalRaftRequest.Builder request) {
+        request.setHeader(CommandPayload.internalHeader(nextRequestId()));
+        return CommandPayload.of(request.build());
+    }
 
     /**
      * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending

@@ -1,11 +1,10 @@
 package io.actd.actors.corruption;
 
-import io.actd.actors.api.MembershipApi;
-import io.actd.actors.api.ProposalApi;
-import io.actd.actors.api.ReadApi;
 import io.actd.actors.corruption.HashComparison.Corrupt;
 import io.actd.actors.corruption.HashComparison.Equal;
 import io.actd.actors.corruption.HashComparison.Undecided;
+import io.actd.actors.member.CorruptionCheckSettings;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage.CorruptionCheck;
 import io.actd.actors.peer.PeerMessage.HashMismatch;
 import io.actd.actors.peer.PeerMessage.HashRequest;
@@ -70,9 +69,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
 
     /** The member's interfaces and actors that the checker uses, and its settings. */
     public record Dependencies(
-            ReadApi reads,
-            ProposalApi proposals,
-            MembershipApi membership,
+            MemberApi member,
             PeerTransport peers,
             ActorRef<RaftNode.Command> raftNode,
             ActorRef<SnapshotReceiver.Command> receiver,
@@ -91,7 +88,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
 
     private final TimerScheduler<Command> timers;
     private final Dependencies dependencies;
-    private final ReadApi member;
+    private final MemberApi member;
     private final HashCollector collector;
     private final HashResponder responder;
     private final StoreRepairer repairer;
@@ -117,9 +114,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         context.setLoggerName(CorruptionChecker.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.dependencies = dependencies;
-        this.member = dependencies.reads();
-        this.collector =
-                new HashCollector(member, dependencies.membership(), dependencies.peers(), dependencies.clock());
+        this.member = dependencies.member();
+        this.collector = new HashCollector(member, dependencies.peers(), dependencies.clock());
         this.responder = new HashResponder(member, dependencies.clock(), this::send);
         this.repairer = new StoreRepairer(
                 dependencies, context.messageAdapter(SnapshotReceiver.OpenResponse.class, SnapshotOpened::new));

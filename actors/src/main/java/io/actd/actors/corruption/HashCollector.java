@@ -1,7 +1,6 @@
 package io.actd.actors.corruption;
 
-import io.actd.actors.api.MembershipApi;
-import io.actd.actors.api.ReadApi;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage.HashRequest;
 import io.actd.actors.peer.PeerMessage.HashResponse;
 import io.actd.actors.peer.PeerTransport;
@@ -21,17 +20,16 @@ final class HashCollector {
     /** How long to wait for disconnected peers while no hash has a majority. */
     private static final long CONNECT_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final ReadApi member;
-    private final MembershipApi membership;
+    private final MemberApi member;
     private final PeerTransport peers;
     private final Clock clock;
     private @Nullable HashComparison comparison;
     private long startedNanos;
     private long sentNanos;
 
-    HashCollector(ReadApi member, MembershipApi membership, PeerTransport peers, Clock clock) {
+    HashCollector(MemberApi member, PeerTransport peers, Clock clock) {
         this.member = member;
-        this.membership = membership;
+
         this.peers = peers;
         this.clock = clock;
     }
@@ -98,7 +96,7 @@ final class HashCollector {
         boolean timedOut = elapsedNanos > HashResponder.TIMEOUT_NANOS;
         for (long peer : running.awaited()) {
             if (peer == member.memberId()) continue;
-            if (timedOut || !membership.connections().isConnected(peer)) running.recordUnavailable(peer);
+            if (timedOut || !member.connections().isConnected(peer)) running.recordUnavailable(peer);
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.actd.actors.corruption;
 
-import io.actd.actors.api.ReadApi;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.snapshot.SnapshotReceiver;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
@@ -24,7 +23,7 @@ final class StoreRepairer {
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final CorruptionChecker.Dependencies dependencies;
-    private final ReadApi member;
+    private final MemberApi member;
     private final ActorRef<SnapshotReceiver.OpenResponse> replyTo;
     private boolean running;
     private long attemptNanos;
@@ -35,7 +34,7 @@ final class StoreRepairer {
     /** @param replyTo receives each snapshot that is ready to replace the store */
     StoreRepairer(CorruptionChecker.Dependencies dependencies, ActorRef<SnapshotReceiver.OpenResponse> replyTo) {
         this.dependencies = dependencies;
-        this.member = dependencies.reads();
+        this.member = dependencies.member();
         this.replyTo = replyTo;
         this.attemptNanos = dependencies.clock().nanoTime() - RETRY_NANOS;
     }
@@ -78,11 +77,9 @@ final class StoreRepairer {
         if (status.isLeader()) {
             var voters = new TreeSet<>(member.state().membership().voters());
             voters.remove(member.memberId());
-            var membership = dependencies.membership();
-            membership
-                    .connections()
+            member.connections()
                     .longestConnected(voters)
-                    .ifPresent(transferee -> membership.transferLeadership(transferee, outcome -> {}));
+                    .ifPresent(transferee -> member.transferLeadership(transferee, outcome -> {}));
         } else if (status.hasLeader()) {
             if (noOpProposed) dependencies.peers().send(new SnapshotRequest(member.memberId(), status.leader()));
             propose(AlarmRequest.newBuilder().setAction(AlarmAction.GET));
@@ -100,11 +97,6 @@ final class StoreRepairer {
 
     /** Ignores the outcome: a lost proposal is repeated by the next comparison or the next poll. */
     private void propose(AlarmRequest.Builder alarm) {
-        var proposals = dependencies.proposals();
-        var request = InternalRaftRequest.newBuilder()
-                .setHeader(CommandPayload.internalHeader(proposals.nextRequestId()))
-                .setAlarm(alarm)
-                .build();
-        proposals.propose(CommandPayload.of(request), outcome -> {});
+        member.propose(member.internalCommand(InternalRaftRequest.newBuilder().setAlarm(alarm)), outcome -> {});
     }
 }

@@ -3,13 +3,13 @@ package io.actd.actors.forwarding;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMessage.LeaderRequest;
-import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
 import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
@@ -21,7 +21,6 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,13 +69,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             return request instanceof LeaseTimeToLiveRequest message && message.getKeys();
         }
 
-        private LeaderRequestKind kind() {
-            return switch (request) {
-                case LeaseKeepAliveRequest keepAlive -> LeaderRequestKind.KEEP_ALIVE;
-                case LeaseTimeToLiveRequest timeToLive -> LeaderRequestKind.TIME_TO_LIVE;
-                case MemberPromoteRequest promote -> LeaderRequestKind.PROMOTE;
-                default -> throw new IllegalArgumentException(request.toString());
-            };
+        private boolean isPromotion() {
+            return request instanceof MemberPromoteRequest;
         }
     }
 
@@ -150,7 +144,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         this.requestTimeoutNanos = config.requestTimeout().toNanos();
         // Starts from a fresh ID, so that a late response to the previous process matches no request.
         this.lastRequestId = member.nextRequestId();
-        timers.startTimerWithFixedDelay(Tick.INSTANCE, tick(config));
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, config.electionTimeout().dividedBy(2));
     }
 
     /** Creates the behavior. On the leader, it calls {@code promoter} with the ID of a learner to promote. */
@@ -163,10 +157,6 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             Clock clock) {
         return Behaviors.setup(context -> Behaviors.withTimers(
                 timers -> new LeaderForwarder(context, timers, member, promoter, lessor, peers, config, clock)));
-    }
-
-    private static Duration tick(MemberConfig config) {
-        return config.electionTimeout().dividedBy(2);
     }
 
     @Override
@@ -226,15 +216,14 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         }
         call.sentTo = leader;
         call.sentNanos = clock.nanoTime();
-        var request = call.forward.forwarded().toByteString();
-        peers.send(new LeaderRequest(member.memberId(), leader, id, call.forward.kind(), request));
+
+        peers.send(new LeaderRequest(member.memberId(), leader, id, call.forward.forwarded()));
     }
 
     /** Called on any thread. */
     private void onLocalOutcome(PendingRequest call, Outcome outcome) {
         var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
-        if (error != null && leadershipMoved(error) && call.forward.kind() != LeaderRequestKind.PROMOTE)
-            self.tell(new Retry(call));
+        if (error != null && leadershipMoved(error) && !call.forward.isPromotion()) self.tell(new Retry(call));
         else call.forward.reply().complete(error == EtcdError.TIMEOUT ? timeoutError() : outcome);
     }
 
@@ -252,7 +241,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
 
     /** False for a promotion that was already sent: it may have succeeded, and a second one would be rejected. */
     private static boolean maySend(PendingRequest call) {
-        return call.sentTo == 0 || call.forward.kind() != LeaderRequestKind.PROMOTE;
+        return call.sentTo == 0 || !call.forward.isPromotion();
     }
 
     private void onPeerResponse(LeaderResponse leaderResponse) {
@@ -298,22 +287,22 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     /** Decodes the leader's response and replaces its header with this member's (spec H-1). */
     private Message decodeResponse(PendingRequest call, ByteString encoded) {
         try {
-            return switch (call.forward.kind()) {
-                case KEEP_ALIVE ->
+            return switch (call.forward.request()) {
+                case LeaseKeepAliveRequest keepAlive ->
                     LeaseKeepAliveResponse.parseFrom(encoded).toBuilder()
                             .setHeader(member.header(call.headerRevision))
                             .build();
-                case TIME_TO_LIVE ->
+                case LeaseTimeToLiveRequest timeToLive ->
                     LeaseTimeToLiveResponse.parseFrom(encoded).toBuilder()
                             .setHeader(member.header(member.state().store().revision()))
                             .build();
-                case PROMOTE ->
+                default ->
                     MemberListResponse.parseFrom(encoded).toBuilder()
                             .setHeader(member.header(0))
                             .build();
             };
         } catch (InvalidProtocolBufferException e) {
-            throw malformed(call.forward.kind(), e);
+            throw new IllegalStateException("malformed response from the leader", e);
         }
     }
 
@@ -324,46 +313,22 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             respond(call, Outcome.failure(EtcdError.NOT_LEADER));
             return;
         }
-        serveLocally(decodeRequest(call), outcome -> respond(call, outcome));
-    }
-
-    private static Message decodeRequest(LeaderRequest call) {
-        try {
-            return switch (call.kind()) {
-                case KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(call.request());
-                case TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(call.request());
-                case PROMOTE -> MemberPromoteRequest.parseFrom(call.request());
-            };
-        } catch (InvalidProtocolBufferException e) {
-            throw malformed(call.kind(), e);
-        }
+        serveLocally(call.request(), outcome -> respond(call, outcome));
     }
 
     private void respond(LeaderRequest call, Outcome outcome) {
-        peers.send(
-                switch (outcome) {
-                    case Outcome.Success ok -> respond(call, ok.response().toByteString());
-                    case Outcome.Failure failure ->
-                        new LeaderResponse(
-                                member.memberId(), call.from(), call.requestId(), ByteString.EMPTY, failure.error());
-                });
+        var response = outcome instanceof Outcome.Success ok ? ok.response().toByteString() : ByteString.EMPTY;
+        var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
+        peers.send(new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, error));
     }
 
-    private LeaderResponse respond(LeaderRequest call, ByteString response) {
-        return new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, null);
-    }
-
-    private void serveLocally(Message request, ResponseCallback callback) {
+    private void serveLocally(MessageLite request, ResponseCallback callback) {
         switch (request) {
             case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
             case LeaseTimeToLiveRequest message ->
                 lessor.tell(new Lessor.TimeToLive(message.getID(), message.getKeys(), callback));
             case MemberPromoteRequest promote -> promoter.accept(promote.getID(), callback);
-            default -> throw new IllegalArgumentException(request.toString());
+            default -> throw new IllegalArgumentException(request.getClass().getName());
         }
-    }
-
-    private static IllegalStateException malformed(LeaderRequestKind kind, InvalidProtocolBufferException e) {
-        return new IllegalStateException("malformed forwarded message of kind " + kind, e);
     }
 }

@@ -60,9 +60,10 @@ public final class Member {
 
     private record OpenFailed(Throwable reason) implements Command {}
 
-    private record RoleChanged(RaftStatus status) implements Command {}
+    record RoleChanged(RaftStatus status) implements Command {}
 
-    private enum Published implements Command {
+    /** This member has published its name and client URLs to the cluster. */
+    enum Published implements Command {
         INSTANCE
     }
 
@@ -70,7 +71,7 @@ public final class Member {
     private record StoreChecked(boolean consistent) implements Command {}
 
     /** This member has applied its own removal. */
-    private enum Removed implements Command {
+    enum Removed implements Command {
         INSTANCE
     }
 
@@ -175,34 +176,11 @@ public final class Member {
         WalExtension.get(context.getSystem()).register(files.wal());
         facade.open(files.state(), files.wal(), files.disk());
         var self = context.getSelf();
-        var actors = new MemberActors(context, config, dependencies, files, facade, pending, listener(facade, self));
+        var actors = new MemberActors(context, config, dependencies, files, facade, pending);
         onOpened.accept(facade);
         earlyStops.forEach(self::tell);
         return running(
                 actors, new MemberShutdown(context, facade, actors, files, blocking, ready, config.electionTimeout()));
-    }
-
-    private static MemberActors.Listener listener(MemberFacade facade, ActorRef<Command> self) {
-        return new MemberActors.Listener() {
-            @Override
-            public void onStatus(RaftStatus status) {
-                var before = facade.status();
-                facade.publish(status);
-                if (before.leader() != status.leader() || before.role() != status.role()) {
-                    self.tell(new RoleChanged(status));
-                }
-            }
-
-            @Override
-            public void onPublished() {
-                self.tell(Published.INSTANCE);
-            }
-
-            @Override
-            public void onRemoved() {
-                self.tell(Removed.INSTANCE);
-            }
-        };
     }
 
     // ---- running

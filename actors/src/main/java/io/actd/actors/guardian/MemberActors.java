@@ -15,7 +15,6 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.membership.AttributePublisher;
 import io.actd.actors.membership.PeerListUpdater;
-import io.actd.actors.membership.PeerVersions;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
@@ -23,7 +22,6 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.recovery.MemberFiles;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.role.RaftNodeDependencies;
-import io.actd.actors.role.RaftNodeSettings;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.snapshot.SnapshotSource;
@@ -32,7 +30,6 @@ import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.protocol.ServerVersion;
 import io.actd.raft.RaftConfig;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,18 +51,8 @@ final class MemberActors {
     /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. */
     private static final int MAX_LAGGING_PEERS = 4;
 
-    /** Notifies the guardian of changes. Called on any thread; must not block. */
-    interface Listener {
-        void onStatus(RaftStatus status);
-
-        /** This member has published its name and client URLs to the cluster. */
-        void onPublished();
-
-        /** This member has applied its own removal. */
-        void onRemoved();
-    }
-
-    private final ActorContext<?> context;
+    private final ActorContext<Member.Command> context;
+    private final ActorRef<Member.Command> guardian;
     private final MemberConfig config;
     private final MemberDependencies dependencies;
     private final MemberFiles files;
@@ -85,14 +72,14 @@ final class MemberActors {
 
     /** Starts all actors; afterwards the facade is usable. */
     MemberActors(
-            ActorContext<?> context,
+            ActorContext<Member.Command> context,
             MemberConfig config,
             MemberDependencies dependencies,
             MemberFiles files,
             MemberFacade facade,
-            PendingResponses pending,
-            Listener listener) {
+            PendingResponses pending) {
         this.context = context;
+        this.guardian = context.getSelf();
         this.config = config;
         this.dependencies = dependencies;
         this.files = files;
@@ -102,11 +89,15 @@ final class MemberActors {
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
         var environment = dependencies.environment();
         var metrics = dependencies.metrics();
-        var versions = new PeerVersions();
-        var routes = new PeerMessageRouter(facade.connections(), versions);
+
+        var routes = new PeerMessageRouter(facade.connections());
         this.peers = dependencies.network().open(context, identity, routes);
-        this.peerList =
-                new PeerListUpdater(config, files.state().members(), peers, facade.connections(), listener::onRemoved);
+        this.peerList = new PeerListUpdater(
+                config,
+                files.state().members(),
+                peers,
+                facade.connections(),
+                () -> guardian.tell(Member.Removed.INSTANCE));
         this.watchHub = spawnRestarting(WatchHub.create(facade, watchSettings(), metrics), "watch-hub");
         this.lessor = spawnRestarting(
                 Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");
@@ -115,9 +106,9 @@ final class MemberActors {
                 "forwarder");
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
-        this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
-        this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", WalReader.dispatcher());
-        var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies(listener)), "raft-node", Props.empty());
+        this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", StoreFlusher.dispatcher());
+        this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
+        var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies()), "raft-node", Props.empty());
         var statuses = new StatusExchange(facade, peers, context.getSystem());
         facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses));
         this.corruptionChecker = context.spawn(
@@ -132,7 +123,7 @@ final class MemberActors {
                 "space-monitor",
                 StoreFlusher.dispatcher());
         this.publisher = spawnRestarting(
-                AttributePublisher.create(facade, versions, config, listener::onPublished), "publisher");
+                AttributePublisher.create(facade, config, () -> guardian.tell(Member.Published.INSTANCE)), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
@@ -178,26 +169,12 @@ final class MemberActors {
 
     private Behavior<CorruptionChecker.Command> corruptionChecker(ActorRef<RaftNode.Command> raftNode) {
         return CorruptionChecker.create(new CorruptionChecker.Dependencies(
-                facade,
-                facade,
-                facade,
-                peers,
-                raftNode,
-                receiver,
-                dependencies.environment().clock(),
-                config.corruptionChecks()));
+                facade, peers, raftNode, receiver, dependencies.environment().clock(), config.corruptionChecks()));
     }
 
-    private RaftNodeDependencies raftNodeDependencies(Listener listener) {
+    private RaftNodeDependencies raftNodeDependencies() {
         var state = files.state();
-        var retention = new RaftNodeSettings.LogRetention(config.snapshotCount(), config.catchupEntries());
-        var settings = new RaftNodeSettings(
-                raftConfig(),
-                ServerVersion.parse(config.serverVersion()),
-                config.heartbeat(),
-                config.initialTickAdvance(),
-                config.requestTimeout(),
-                retention);
+
         var applier = new ApplierDependencies(
                 state,
                 pending,
@@ -213,12 +190,24 @@ final class MemberActors {
                 SNAPSHOTS,
                 dependencies.metrics().snapshots());
         return new RaftNodeDependencies(
-                settings,
+                config,
+                raftConfig(),
                 applier,
-                new RaftNodeDependencies.Peers(peers, facade.connections()),
-                new RaftNodeDependencies.Snapshots(snapshots, receiver),
+                peers,
+                facade.connections(),
+                snapshots,
+                receiver,
                 walReader,
-                new RaftNodeDependencies.Listeners(listener::onStatus, peerList));
+                this::onStatus,
+                peerList);
+    }
+
+    /** Called on the Raft node's thread. */
+    private void onStatus(RaftStatus status) {
+        var before = facade.status();
+        facade.publish(status);
+        if (before.leader() != status.leader() || before.role() != status.role())
+            guardian.tell(new Member.RoleChanged(status));
     }
 
     private RaftConfig raftConfig() {

@@ -3,7 +3,6 @@ package io.actd.actors.guardian;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.forwarding.LeaderForwarder;
-import io.actd.actors.membership.PeerVersions;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
@@ -36,11 +35,11 @@ final class PeerMessageRouter implements PeerListener {
             Consumer<PeerAddress> introductions) {}
 
     private final PeerConnections connections;
-    private final PeerVersions versions;
+
     private volatile @Nullable ActorRefs actors;
 
-    PeerMessageRouter(PeerConnections connections, PeerVersions versions) {
-        this.versions = versions;
+    PeerMessageRouter(PeerConnections connections) {
+
         this.connections = connections;
     }
 
@@ -59,14 +58,14 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
             case PeerMessage.Leaving leaving -> {
                 connections.recordShutdown(leaving.from());
-                versions.forget(leaving.from());
+
                 to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
             }
             case PeerMessage.ProposalsRejected failure -> to.raftNode().tell(new RaftNode.ProposalsRejected(failure));
             case PeerMessage.RepeatedProposal repeated ->
                 to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> {
-                versions.record(alive.from(), alive.version());
+                if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
                 if (!alive.peerUrls().isEmpty())
                     to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
             }

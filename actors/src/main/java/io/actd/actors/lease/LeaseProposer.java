@@ -104,9 +104,6 @@ final class LeaseProposer {
     }
 
     private CommandPayload command(InternalRaftRequest.Builder request) {
-        var header = CommandPayload.internalHeader(log.nextRequestId());
-        return CommandPayload.of(request.setHeader(header)
-                .setUnixMillis(reads.state().proposalMillis())
-                .build());
+        return log.internalCommand(request.setUnixMillis(reads.state().proposalMillis()));
     }
 }

@@ -5,7 +5,6 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.CompactionRequest;
@@ -104,11 +103,9 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
                 .addKeyValue("revision", revision)
                 .log("starting auto {} compaction", schedule.mode());
         var request = InternalRaftRequest.newBuilder()
-                .setHeader(CommandPayload.internalHeader(member.nextRequestId()))
-                .setCompaction(CompactionRequest.newBuilder().setRevision(revision))
-                .build();
+                .setCompaction(CompactionRequest.newBuilder().setRevision(revision));
         var self = getContext().getSelf();
-        member.propose(CommandPayload.of(request), outcome -> self.tell(new Completed(revision, outcome)));
+        member.propose(member.internalCommand(request), outcome -> self.tell(new Completed(revision, outcome)));
     }
 
     private void onCompleted(Completed completed) {

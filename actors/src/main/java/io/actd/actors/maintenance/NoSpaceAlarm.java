@@ -40,13 +40,11 @@ public final class NoSpaceAlarm {
     }
 
     private static CommandPayload command(AlarmRequest.AlarmAction action, long memberId, ProposalApi proposals) {
-        return CommandPayload.of(InternalRaftRequest.newBuilder()
-                .setHeader(CommandPayload.internalHeader(proposals.nextRequestId()))
-                .setAlarm(AlarmRequest.newBuilder()
-                        .setAction(action)
-                        .setMemberID(memberId)
-                        .setAlarm(AlarmType.NOSPACE))
-                .build());
+        var alarm = AlarmRequest.newBuilder()
+                .setAction(action)
+                .setMemberID(memberId)
+                .setAlarm(AlarmType.NOSPACE);
+        return proposals.internalCommand(InternalRaftRequest.newBuilder().setAlarm(alarm));
     }
 
     /** Returns whether NOSPACE is active for this member. */

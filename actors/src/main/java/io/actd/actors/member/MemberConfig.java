@@ -1,6 +1,5 @@
 package io.actd.actors.member;
 
-import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;

@@ -3,11 +3,9 @@ package io.actd.actors.membership;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
-import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.membership.Attributes;
 import io.actd.protocol.membership.ClusterMemberAttrSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
@@ -59,7 +57,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     private static final int VERSION_WAIT_TICKS = TICKS_PER_ELECTION_TIMEOUT;
 
     private final MemberApi member;
-    private final PeerVersions versions;
+
     private final MemberConfig config;
     private final Runnable onPublished;
     private boolean published;
@@ -79,13 +77,12 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             MemberApi member,
-            PeerVersions versions,
             MemberConfig config,
             Runnable onPublished) {
         super(context);
         context.setLoggerName(AttributePublisher.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
-        this.versions = versions;
+
         this.config = config;
         this.onPublished = onPublished;
         timers.startTimerWithFixedDelay(Tick.INSTANCE, config.electionTimeout().dividedBy(TICKS_PER_ELECTION_TIMEOUT));
@@ -93,10 +90,9 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
     }
 
     /** Creates the behavior. It runs {@code onPublished}, which must not block, once, and again after a restart. */
-    public static Behavior<Command> create(
-            MemberApi member, PeerVersions versions, MemberConfig config, Runnable onPublished) {
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new AttributePublisher(context, timers, member, versions, config, onPublished)));
+    public static Behavior<Command> create(MemberApi member, MemberConfig config, Runnable onPublished) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new AttributePublisher(context, timers, member, config, onPublished)));
     }
 
     @Override
@@ -154,7 +150,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
                         .setMemberID(config.self().getID())
                         .setMemberAttributes(attributes));
         var self = getContext().getSelf();
-        member.propose(withId(request), outcome -> self.tell(new Published(number, outcome)));
+        member.propose(member.internalCommand(request), outcome -> self.tell(new Published(number, outcome)));
     }
 
     private void onPublished(Published result) {
@@ -189,8 +185,7 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         for (var one : table.all()) {
             long id = one.getID();
             if (id == member.memberId()) known.add(ServerVersion.parse(config.serverVersion()));
-            // A disconnected member may return with an older version, which would not understand its peers.
-            else known.add(member.connections().isConnected(id) ? versions.of(id) : null);
+            else known.add(member.connections().versionOf(id));
         }
         // Connected members report their version within half an election timeout; the rest may never start.
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
@@ -206,7 +201,8 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         var self = getContext().getSelf();
         // Only this leader may propose this version: a later leader may know more.
         long term = member.status().term();
-        member.proposeInTerm(term, withId(request), outcome -> self.tell(new VersionSet(version, initial, outcome)));
+        member.proposeInTerm(
+                term, member.internalCommand(request), outcome -> self.tell(new VersionSet(version, initial, outcome)));
     }
 
     private void onVersionSet(VersionSet result) {
@@ -218,10 +214,5 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
                     .addKeyValue("cluster-version", result.version())
                     .log(result.initial() ? "set initial cluster version" : "updated cluster version");
         }
-    }
-
-    private CommandPayload withId(InternalRaftRequest.Builder request) {
-        return CommandPayload.of(request.setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
-                .build());
     }
 }

@@ -1,11 +1,15 @@
 package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.peer.PeerMessage.LeaderRequest;
-import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
@@ -139,10 +143,11 @@ final class MessageCodec {
 
     private static PeerProto.LeaderRequest.Builder encode(LeaderRequest request) {
         var out = PeerProto.LeaderRequest.newBuilder().setId(request.requestId());
-        return switch (request.kind()) {
-            case KEEP_ALIVE -> out.setLeaseKeepAlive(request.request());
-            case TIME_TO_LIVE -> out.setLeaseTimeToLive(request.request());
-            case PROMOTE -> out.setMemberPromote(request.request());
+        return switch (request.request()) {
+            case LeaseKeepAliveRequest m -> out.setLeaseKeepAlive(m.toByteString());
+            case LeaseTimeToLiveRequest m -> out.setLeaseTimeToLive(m.toByteString());
+            case MemberPromoteRequest m -> out.setMemberPromote(m.toByteString());
+            default -> throw new IllegalArgumentException(request.toString());
         };
     }
 
@@ -209,7 +214,8 @@ final class MessageCodec {
                 yield new PeerMessage.SnapshotAck(
                         from, to, m.getTransferId(), m.getNextSeq(), m.getComplete(), m.getError());
             }
-            case LEADER_REQUEST -> decode(in.getLeaderRequest(), from, to);
+            case LEADER_REQUEST ->
+                new LeaderRequest(from, to, in.getLeaderRequest().getId(), decode(in.getLeaderRequest()));
             case LEADER_RESPONSE -> {
                 var m = in.getLeaderResponse();
                 yield new PeerMessage.LeaderResponse(
@@ -264,16 +270,17 @@ final class MessageCodec {
         return new Message.ForwardedProposal(from, to, term, type(in.getConfChange()), payloads);
     }
 
-    private static LeaderRequest decode(PeerProto.LeaderRequest in, long from, long to) {
-        return switch (in.getRequestCase()) {
-            case LEASE_KEEP_ALIVE ->
-                new LeaderRequest(from, to, in.getId(), LeaderRequestKind.KEEP_ALIVE, in.getLeaseKeepAlive());
-            case LEASE_TIME_TO_LIVE ->
-                new LeaderRequest(from, to, in.getId(), LeaderRequestKind.TIME_TO_LIVE, in.getLeaseTimeToLive());
-            case MEMBER_PROMOTE ->
-                new LeaderRequest(from, to, in.getId(), LeaderRequestKind.PROMOTE, in.getMemberPromote());
-            case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
-        };
+    private static MessageLite decode(PeerProto.LeaderRequest in) {
+        try {
+            return switch (in.getRequestCase()) {
+                case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(in.getLeaseKeepAlive());
+                case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(in.getLeaseTimeToLive());
+                case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
+                case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
+            };
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("malformed request", e);
+        }
     }
 
     private static EntryId decode(PeerProto.EntryId id) {

@@ -1,6 +1,7 @@
 package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Message;
@@ -127,20 +128,10 @@ public sealed interface PeerMessage {
      * A request that only the leader can serve.
      *
      * @param requestId unique per sender, also across restarts
-     * @param request the encoded request; see {@link LeaderRequestKind}
+     * @param request a {@code LeaseKeepAliveRequest} or {@code LeaseTimeToLiveRequest}, which get their usual
+     *     responses, or a {@code MemberPromoteRequest}, which gets a {@code MemberListResponse}
      */
-    record LeaderRequest(long from, long to, long requestId, LeaderRequestKind kind, ByteString request)
-            implements PeerMessage {}
-
-    /** The kinds of {@link LeaderRequest}. */
-    enum LeaderRequestKind {
-        /** A {@code LeaseKeepAliveRequest}; the response is a {@code LeaseKeepAliveResponse}. */
-        KEEP_ALIVE,
-        /** A {@code LeaseTimeToLiveRequest}; the response is a {@code LeaseTimeToLiveResponse}. */
-        TIME_TO_LIVE,
-        /** A {@code MemberPromoteRequest}; the response is a {@code MemberListResponse}. */
-        PROMOTE
-    }
+    record LeaderRequest(long from, long to, long requestId, MessageLite request) implements PeerMessage {}
 
     /**
      * The response to a {@link LeaderRequest}.

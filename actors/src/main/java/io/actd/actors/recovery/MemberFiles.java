@@ -11,6 +11,7 @@ import io.actd.persistence.range.ResponseHeaders;
 import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalOptions;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.LogRollbackException;
 import io.actd.raft.invariant.Invariant;
@@ -35,7 +36,8 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
     public static MemberFiles open(
             MemberConfig config, MemberDependencies dependencies, Executor background, ResponseHeaders headers) {
         var environment = dependencies.environment();
-        var options = MemberWalOptions.of(config, dependencies, background);
+        var options = new WalOptions(
+                dependencies.storage().walSegmentBytes(), config.maxWals(), dependencies.metrics(), background);
         var disk = environment.disk();
         var snapDir = config.dataDir().resolve("member").resolve("snap");
         try {

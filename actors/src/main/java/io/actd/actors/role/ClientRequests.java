@@ -10,6 +10,7 @@ import io.actd.protocol.Outcome;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
+import io.actd.raft.Membership;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.Raft;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * that it drops. Methods that submit requests return the event for the core; they never call it.
  */
 final class ClientRequests {
+    /** A read index that takes longer is counted as slow (spec OP-105). */
+    private static final long SLOW_READ_NANOS = 500_000_000;
+
     private final RaftNodeDependencies dependencies;
     private final PendingResponses pending;
     private final RequestBatcher batcher;
@@ -28,17 +32,19 @@ final class ClientRequests {
     private final ConfChangeQueue changes;
     private final LeaderTransfers transfers;
     private final ReadQueue reads = new ReadQueue();
-    private final RequestDeadlines deadlines;
+    private final TimeoutClassifier timeouts;
 
     ClientRequests(RaftNodeDependencies dependencies) {
         this.dependencies = dependencies;
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
-        this.forwarded = new ForwardedProposals(
-                dependencies.memberId(), pending, dependencies.peers().transport()::send);
+        this.forwarded = new ForwardedProposals(dependencies.memberId(), pending, dependencies.peers()::send);
         this.changes = new ConfChangeQueue(pending, dependencies.memberId());
         this.transfers = new LeaderTransfers(pending);
-        this.deadlines = new RequestDeadlines(dependencies, batcher, changes, reads);
+        this.timeouts = new TimeoutClassifier(
+                dependencies.connections(),
+                dependencies.memberId(),
+                dependencies.config().electionTimeout().toNanos());
     }
 
     RequestBatcher batcher() {
@@ -47,10 +53,6 @@ final class ClientRequests {
 
     LeaderTransfers transfers() {
         return transfers;
-    }
-
-    RequestDeadlines deadlines() {
-        return deadlines;
     }
 
     /** Requeues deferred proposals and resends lost ones. */
@@ -130,7 +132,7 @@ final class ClientRequests {
         if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
             var ids =
                     dropped.payloads().stream().map(CommandPayload::requestIdOf).toList();
-            dependencies.peers().transport().send(new PeerMessage.ProposalsRejected(self, dropped.from(), term, ids));
+            dependencies.peers().send(new PeerMessage.ProposalsRejected(self, dropped.from(), term, ids));
             return;
         }
         for (Payload payload : dropped.payloads()) {
@@ -164,6 +166,29 @@ final class ClientRequests {
     private void reject(ConfChangeProposal change, EtcdError error) {
         changes.reject(change, error);
         if (change.requestId() != 0) dependencies.metrics().proposalFailed();
+    }
+
+    // ---- timeouts
+
+    /** Records that a new leader has just become known. */
+    void onLeaderElected() {
+        timeouts.onLeaderElected(nanoTime());
+    }
+
+    /** Fails the requests that have exceeded the request timeout. Called at each tick, so no request needs a timer. */
+    void expire(RaftStatus status, Membership membership) {
+        long now = nanoTime();
+        long deadline = now - dependencies.config().requestTimeout().toNanos();
+        pending.checkDelay(now);
+        int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
+        for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
+        int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
+        for (int i = 0; i < lateReads; i++) dependencies.metrics().readIndexFailed();
+        int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
+        // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
+        if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
+        proposals += pending.expire(deadline, received -> timeouts.classify(received, now, status, membership));
+        for (int i = 0; i < proposals; i++) dependencies.metrics().proposalFailed();
     }
 
     private long nanoTime() {

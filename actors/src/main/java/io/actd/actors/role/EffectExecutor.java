@@ -40,27 +40,24 @@ final class EffectExecutor {
             ClientRequests requests,
             WalQueue wal,
             ActorRef<Applier.Command> applier) {
-        var settings = dependencies.settings();
+        var config = dependencies.config();
         var environment = dependencies.environment();
-        var snapshots = dependencies.snapshots();
-        var transport = dependencies.peers().transport();
+
+        var transport = dependencies.peers();
         var self = context.getSelf();
         this.dependencies = dependencies;
         this.requests = requests;
         this.wal = wal;
         this.applier = applier;
         this.log = context.getLog();
-        this.senders =
-                new SnapshotSenders<>(context, snapshots.source(), environment.failpoints(), RaftNode.FromSender::new);
+        this.senders = new SnapshotSenders<>(
+                context, dependencies.snapshots(), environment.failpoints(), RaftNode.FromSender::new);
         var openAdapter = context.messageAdapter(SnapshotReceiver.OpenResponse.class, RaftNode.FromReceiver::new);
-        this.installer = new SnapshotInstaller(snapshots.receiver(), openAdapter, applier, wal, dependencies.metrics());
+        this.installer =
+                new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
         this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
         this.heartbeats = new HeartbeatMonitor(
-                dependencies.metrics(),
-                environment.clock(),
-                log,
-                settings.heartbeatInterval(),
-                settings.electionTimeout());
+                dependencies.metrics(), environment.clock(), log, config.heartbeat(), config.electionTimeout());
         this.notifier = new CommitNotifier(
                 environment.clock(),
                 message -> transport.send(new PeerMessage.Raft(message)),

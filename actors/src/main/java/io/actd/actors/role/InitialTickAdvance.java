@@ -39,12 +39,12 @@ final class InitialTickAdvance {
     }
 
     static InitialTickAdvance of(RaftNodeDependencies dependencies, Logger log) {
-        var settings = dependencies.settings();
+        var config = dependencies.config();
         int advanceTicks =
-                settings.initialTickAdvance() ? Math.max(0, settings.raft().electionTicks() - REMAINING_TICKS) : 0;
-        int windowTicks = Math.toIntExact(WINDOW_NANOS / settings.tick().toNanos());
+                config.initialTickAdvance() ? Math.max(0, dependencies.raft().electionTicks() - REMAINING_TICKS) : 0;
+        int windowTicks = Math.toIntExact(WINDOW_NANOS / config.heartbeat().toNanos());
         return new InitialTickAdvance(
-                dependencies.peers().connections(), log, dependencies.memberId(), advanceTicks, windowTicks);
+                dependencies.connections(), log, dependencies.memberId(), advanceTicks, windowTicks);
     }
 
     /** Returns the number of extra ticks to feed with the current one. Positive at most once. */

@@ -27,12 +27,12 @@ final class LivenessAnnouncer {
     private int ticks;
 
     LivenessAnnouncer(RaftNodeDependencies dependencies) {
-        var config = dependencies.settings().raft();
-        this.peers = dependencies.peers().transport();
-        this.connections = dependencies.peers().connections();
+        var config = dependencies.raft();
+        this.peers = dependencies.peers();
+        this.connections = dependencies.connections();
         this.members = dependencies.state().members();
         this.self = config.self();
-        this.version = dependencies.settings().version();
+        this.version = ServerVersion.parse(dependencies.config().serverVersion());
         this.periodTicks = Math.max(1, config.electionTicks() / 2);
         // Announce on the first tick, because peers may be waiting for it.
         this.ticks = periodTicks - 1;

@@ -1,5 +1,6 @@
 package io.actd.actors.role;
 
+import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.raft.Event;
 import io.actd.raft.SnapshotMetadata;
@@ -10,7 +11,7 @@ final class LogCompactor {
     /** Startup reads all entries after the last snapshot record into memory, so their bytes are bounded too. */
     private static final long MAX_BYTES_BETWEEN_SNAPSHOTS = 4 << 20;
 
-    private final RaftNodeSettings.LogRetention retention;
+    private final MemberConfig config;
     private final WalQueue wal;
     private final MemoryBudgets.Share memory;
     private final Logger log;
@@ -21,8 +22,8 @@ final class LogCompactor {
     /** Large entries cause many snapshot records per second, so not all of them are logged. */
     private long loggedSnapshotIndex;
 
-    LogCompactor(RaftNodeSettings.LogRetention retention, WalQueue wal, MemoryBudgets.Share memory, Logger log) {
-        this.retention = retention;
+    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Share memory, Logger log) {
+        this.config = config;
         this.wal = wal;
         this.memory = memory;
         this.log = log;
@@ -40,7 +41,7 @@ final class LogCompactor {
 
     /** Returns the event that compacts the in-memory log once the store is durable up to {@code snapshot}. */
     Event compactEvent(SnapshotMetadata snapshot) {
-        return new Event.Compact(snapshot, retention.catchupEntries(), memory.limitBytes());
+        return new Event.Compact(snapshot, config.catchupEntries(), memory.limitBytes());
     }
 
     /**
@@ -49,17 +50,17 @@ final class LogCompactor {
      * @param retainAfterIndex peers still need the entries after this index
      */
     void saveIfDue(SnapshotMetadata snapshot, long retainAfterIndex) {
-        boolean due = snapshot.index() - snapshotIndex >= retention.snapshotCount()
+        boolean due = snapshot.index() - snapshotIndex >= config.snapshotCount()
                 || wal.bytesSinceSnapshot() >= Math.min(MAX_BYTES_BETWEEN_SNAPSHOTS, memory.limitBytes());
         if (!due || snapshot.index() <= snapshotIndex) return;
         snapshotIndex = snapshot.index();
-        wal.add(snapshot, Math.min(snapshot.index() - retention.catchupEntries(), retainAfterIndex));
+        wal.add(snapshot, Math.min(snapshot.index() - config.catchupEntries(), retainAfterIndex));
         wal.writeNext();
     }
 
     /** Logs a durable snapshot record, at most once per snapshot count (spec OP-89). */
     void onSaved(SnapshotMetadata snapshot) {
-        if (snapshot.index() - loggedSnapshotIndex < retention.snapshotCount()) return;
+        if (snapshot.index() - loggedSnapshotIndex < config.snapshotCount()) return;
         loggedSnapshotIndex = snapshot.index();
         log.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot to disk");
     }

@@ -45,7 +45,7 @@ final class RaftDriver {
             RaftNodeDependencies dependencies,
             ActorRef<WalWriter.Append> walWriter,
             ActorRef<Applier.Command> applier) {
-        var settings = dependencies.settings();
+        var config = dependencies.config();
         var environment = dependencies.environment();
         var log = context.getLog();
         this.self = context.getSelf();
@@ -54,13 +54,11 @@ final class RaftDriver {
         this.wal = new WalQueue(walWriter);
         this.requests = new ClientRequests(dependencies);
         this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
-        this.publisher = new StatusPublisher(
-                dependencies.memberId(), dependencies.listeners().onStatus(), log);
-        this.compactor =
-                new LogCompactor(settings.retention(), wal, environment.memory().of(Budget.LOG), log);
+        this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
+        this.compactor = new LogCompactor(config, wal, environment.memory().of(Budget.LOG), log);
         this.announcer = new LivenessAnnouncer(dependencies);
         this.tickAdvance = InitialTickAdvance.of(dependencies, log);
-        this.tickCoalescer = new TickCoalescer(environment.clock(), settings.tick());
+        this.tickCoalescer = new TickCoalescer(environment.clock(), config.heartbeat());
     }
 
     RequestBatcher batcher() {
@@ -81,12 +79,10 @@ final class RaftDriver {
         var recovered = new RecoveredState(
                 log.hardState(), log.snapshot(), log.entries(), state.membership(), state.appliedIndex());
         raft = new Raft(
-                dependencies.settings().raft(),
-                recovered,
-                dependencies.environment().random());
+                dependencies.raft(), recovered, dependencies.environment().random());
         compactor.onLogStart(log.snapshot());
         wal.onRecovered(log.hardState(), raft.logBytes());
-        dependencies.listeners().onMembershipChange().run();
+        dependencies.onMembershipChange().run();
         feed(new Event.Tick());
         campaignIfAlone();
     }
@@ -129,7 +125,7 @@ final class RaftDriver {
         // Publish first: this member must know its new status before its peers do.
         if (publisher.publish(raft())) {
             dependencies.metrics().leaderChanged();
-            requests.deadlines().onLeaderElected();
+            requests.onLeaderElected();
         }
         effects.execute(step.effects(), status());
     }
@@ -247,7 +243,7 @@ final class RaftDriver {
         if (applied.membership() == null) return;
         effects.notifier().flush(); // while a removed member is still reachable
         feed(new Event.MembershipApplied(applied.index(), applied.membership()));
-        dependencies.listeners().onMembershipChange().run();
+        dependencies.onMembershipChange().run();
         campaignIfAlone();
         submitNextConfChange();
     }
@@ -278,6 +274,6 @@ final class RaftDriver {
         for (int i = 0; i < ticks; i++) feed(new Event.Tick());
         announcer.tick(status(), raft().membership());
         submitNextConfChange();
-        requests.deadlines().sweep(status(), raft().membership());
+        requests.expire(status(), raft().membership());
     }
 }

@@ -163,7 +163,7 @@ public final class RaftNode extends RoleBehavior {
         return Behaviors.withTimers(timers -> {
             // A fixed delay would add the scheduler's granularity to each tick, about a tenth of every election
             // timeout.
-            timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.settings().tick());
+            timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.config().heartbeat());
             driver.start(recovered);
             return new FollowerBehavior(getContext(), driver).next();
         });

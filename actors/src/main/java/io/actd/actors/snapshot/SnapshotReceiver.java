@@ -2,7 +2,6 @@ package io.actd.actors.snapshot;
 
 import io.actd.actors.api.SnapshotMetrics;
 import io.actd.actors.applier.ReceivedSnapshot;
-import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -102,15 +100,10 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                 Tick.INSTANCE, dependencies.settings().idleTimeout().dividedBy(10));
     }
 
-    /** Creates the receiver, which must be spawned on {@link #dispatcher()}. */
+    /** Creates the receiver, which must be spawned on the blocking dispatcher. */
     public static Behavior<Command> create(Dependencies dependencies) {
         return Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new SnapshotReceiver(context, timers, dependencies)));
-    }
-
-    /** The dispatcher for this actor, which blocks. */
-    public static DispatcherSelector dispatcher() {
-        return StoreFlusher.dispatcher();
     }
 
     @Override

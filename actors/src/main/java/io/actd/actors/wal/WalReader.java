@@ -1,6 +1,5 @@
 package io.actd.actors.wal;
 
-import io.actd.actors.applier.StoreFlusher;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalEntryReader;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -34,14 +32,9 @@ public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
         this.log = new WalEntryReader(wal);
     }
 
-    /** Creates the reader, which must be spawned on {@link #dispatcher()}. */
+    /** Creates the reader, which must be spawned on the blocking dispatcher. */
     public static Behavior<Read> create(Wal wal) {
         return Behaviors.setup(context -> new WalReader(context, wal));
-    }
-
-    /** The dispatcher for this actor, which blocks. */
-    public static DispatcherSelector dispatcher() {
-        return StoreFlusher.dispatcher();
     }
 
     @Override

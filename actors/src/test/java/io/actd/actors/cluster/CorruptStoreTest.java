@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.corruption.CorruptionCheckSettings;
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.protocol.EtcdError;

@@ -19,6 +19,7 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.MemberPromoteRequest;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,7 +58,7 @@ class LostDiskTest {
 
             var lost = new AtomicBoolean();
             cluster.network.drop(message -> message instanceof PeerMessage.LeaderRequest request
-                    && request.kind() == PeerMessage.LeaderRequestKind.PROMOTE
+                    && request.request() instanceof MemberPromoteRequest
                     && !lost.getAndSet(true));
             var transferee = cluster.join(DISK);
             TestCluster.await("ready", transferee::isReady); // then it is no longer a learner

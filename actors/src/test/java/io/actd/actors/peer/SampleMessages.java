@@ -2,10 +2,12 @@ package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage.LeaderRequest;
-import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
 import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import io.actd.raft.Membership;
@@ -71,9 +73,11 @@ final class SampleMessages {
                 new PeerMessage.Alive(1, 2, null, List.of()),
                 new PeerMessage.Alive(
                         1, 2, new ServerVersion(3, 6), List.of("http://10.0.0.1:2380", "http://[::1]:2380")),
-                new LeaderRequest(1, 2, 8, LeaderRequestKind.KEEP_ALIVE, ByteString.copyFromUtf8("q")),
-                new LeaderRequest(1, 2, 8, LeaderRequestKind.TIME_TO_LIVE, ByteString.EMPTY),
-                new LeaderRequest(1, 2, 8, LeaderRequestKind.PROMOTE, ByteString.copyFromUtf8("q")),
+                new LeaderRequest(
+                        1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
+                new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),
+                new LeaderRequest(
+                        1, 2, 8, MemberPromoteRequest.newBuilder().setID(5).build()),
                 new LeaderResponse(1, 2, 8, ByteString.copyFromUtf8("a"), null),
                 new LeaderResponse(1, 2, 8, ByteString.EMPTY, EtcdError.LEASE_NOT_FOUND));
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.SnapshotMetrics;
+import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
@@ -144,7 +145,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
         disk.createDirectories(SNAP);
         follower = state(stores.open("db").backend());
         owner = kit.spawn(owner());
-        receiver = kit.spawn(receiving(), SnapshotReceiver.dispatcher());
+        receiver = kit.spawn(receiving(), StoreFlusher.dispatcher());
     }
 
     private StateMachine state(Backend backend) {
@@ -256,7 +257,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     void restartReceiver() {
         kit.stop(receiver);
-        receiver = kit.spawn(receiving(), SnapshotReceiver.dispatcher());
+        receiver = kit.spawn(receiving(), StoreFlusher.dispatcher());
     }
 
     SnapshotReceiver.OpenResponse open(SnapshotMetadata metadata) {

@@ -7,6 +7,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
+
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;

@@ -8,6 +8,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEnd;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
+
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;

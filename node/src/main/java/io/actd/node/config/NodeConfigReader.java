@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.actors.corruption.CorruptionCheckSettings;
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig.Reconfiguration;
 import io.actd.node.config.NodeConfig.Api;
 import io.actd.node.config.NodeConfig.Bootstrap;

@@ -3,6 +3,7 @@ package io.actd.persistence.backend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -187,7 +188,14 @@ public final class LevelDbBackend implements Backend {
 
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
-        return guarded(() -> db.get(withPrefix(bucket, key), new ReadOptions().verifyChecksums(true)));
+        guard.enter();
+        try {
+            return db.get(withPrefix(bucket, key), new ReadOptions().verifyChecksums(true));
+        } catch (DBException e) {
+            throw wrapFailure(e);
+        } finally {
+            guard.exit();
+        }
     }
 
     @Override
@@ -196,40 +204,22 @@ public final class LevelDbBackend implements Backend {
     }
 
     private Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to, ReadOptions options) {
-        guard.enter();
-        boolean opened = false;
-        try {
+        return acquire(() -> {
             var iterator = db.iterator(options);
             iterator.seek(withPrefix(bucket, from));
             var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : withPrefix(bucket, to);
-            var cursor = new PrefixCursor(iterator, bucket.number(), end);
-            opened = true;
-            return cursor;
-        } catch (RuntimeException e) {
-            throw wrapFailure(e);
-        } finally {
-            if (!opened) guard.exit();
-        }
+            return new PrefixCursor(iterator, bucket, end);
+        });
     }
 
     @Override
     public View view() {
-        guard.enter();
-        boolean opened = false;
-        try {
-            var view = new SnapshotView(db.getSnapshot());
-            opened = true;
-            return view;
-        } catch (DBException e) {
-            throw wrapFailure(e);
-        } finally {
-            if (!opened) guard.exit();
-        }
+        return acquire(() -> new SnapshotView(db.getSnapshot()));
     }
 
     @Override
     public void write(WriteBatch batch, boolean sync) {
-        this.<@Nullable Object>guarded(() -> {
+        guarded(() -> {
             try (var nativeBatch = db.createWriteBatch()) {
                 long bytes = 0;
                 boolean removes = false;
@@ -254,9 +244,6 @@ public final class LevelDbBackend implements Backend {
                 if (sync) syncLogNames();
                 else unsyncedBytes += bytes;
                 if (unsyncedBytes >= tableBytes) flushMemtable();
-                return null;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
             }
         });
     }
@@ -332,16 +319,11 @@ public final class LevelDbBackend implements Backend {
     /** Does nothing if disk space is low, because records are rewritten before the old tables are deleted. */
     @Override
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
-        this.<@Nullable Object>guarded(() -> {
-            try {
-                if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
-                    db.compactRange(withPrefix(bucket, from), withPrefix(bucket, to));
-                    cachedSize.set(null);
-                    if (engine == StorageEngine.LEVELDB && hasDeletions && sizeBytes() <= SMALL_BYTES) mergeAllTables();
-                }
-                return null;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+        guarded(() -> {
+            if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
+                db.compactRange(withPrefix(bucket, from), withPrefix(bucket, to));
+                cachedSize.set(null);
+                if (engine == StorageEngine.LEVELDB && hasDeletions && sizeBytes() <= SMALL_BYTES) mergeAllTables();
             }
         });
     }
@@ -378,10 +360,41 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    private <T extends @Nullable Object> T guarded(Supplier<T> call) {
+    /** Opens a cursor or a view, which keeps the database open until it is {@linkplain #release released}. */
+    private <T> T acquire(Supplier<T> open) {
+        guard.enter();
+        boolean opened = false;
+        try {
+            var resource = open.get();
+            opened = true;
+            return resource;
+        } catch (RuntimeException e) {
+            throw wrapFailure(e);
+        } finally {
+            if (!opened) guard.exit();
+        }
+    }
+
+    private void release(Closeable resource) {
+        try {
+            resource.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private interface NativeCall {
+        void run() throws IOException;
+    }
+
+    private void guarded(NativeCall call) {
         guard.enter();
         try {
-            return call.get();
+            call.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (DBException e) {
             throw wrapFailure(e);
         } finally {
@@ -428,27 +441,21 @@ public final class LevelDbBackend implements Backend {
         public void close() {
             if (closed) return;
             closed = true;
-            try {
-                snapshot.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } finally {
-                guard.exit();
-            }
+            release(snapshot);
         }
     }
 
     private final class PrefixCursor implements Cursor {
         private final DBIterator iterator;
-        private final byte prefix;
+        private final Bucket bucket;
         private final byte[] end;
         private byte @Nullable [] key;
         private byte @Nullable [] value;
         private boolean closed;
 
-        PrefixCursor(DBIterator iterator, byte prefix, byte[] end) {
+        PrefixCursor(DBIterator iterator, Bucket bucket, byte[] end) {
             this.iterator = iterator;
-            this.prefix = prefix;
+            this.bucket = bucket;
             this.end = end;
         }
 
@@ -474,10 +481,7 @@ public final class LevelDbBackend implements Backend {
         public void seek(byte[] target) {
             checkOpen();
             if (key != null && Arrays.compareUnsigned(target, key) <= 0) return;
-            var position = new byte[target.length + 1];
-            position[0] = prefix;
-            System.arraycopy(target, 0, position, 1, target.length);
-            iterator.seek(position);
+            iterator.seek(withPrefix(bucket, target));
         }
 
         @Override
@@ -494,13 +498,7 @@ public final class LevelDbBackend implements Backend {
         public void close() {
             if (closed) return;
             closed = true;
-            try {
-                iterator.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } finally {
-                guard.exit();
-            }
+            release(iterator);
         }
 
         private void checkOpen() {

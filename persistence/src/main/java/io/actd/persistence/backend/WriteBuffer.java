@@ -26,7 +26,6 @@ final class WriteBuffer {
     private final Map<Bucket, BucketBuffer> buckets = new EnumMap<>(Bucket.class);
     private final AtomicLong recordCount = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
-    private volatile boolean empty = true;
 
     private static final class BucketBuffer {
         private final AppendOnlyRecords appended = new AppendOnlyRecords();
@@ -66,7 +65,7 @@ final class WriteBuffer {
 
     /** Buffers a value, or a deletion if it is {@link #DELETED}. Writer only. */
     void put(Bucket bucket, byte[] key, byte[] value) {
-        if (empty) empty = false;
+
         long added = size(key, value);
         var replaced = bufferOf(bucket).put(key, value);
         if (replaced != null) added -= size(key, replaced);
@@ -98,7 +97,7 @@ final class WriteBuffer {
     }
 
     boolean isEmpty() {
-        return empty;
+        return recordCount.getAcquire() == 0;
     }
 
     /** Returns the heap used by the records, including their {@link WriteBatch} during a flush. */

@@ -32,9 +32,9 @@ final class TextFiles {
                 file.write(new ByteBuffer[] {ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))}, 0);
                 file.sync();
             }
-            environment.failpoints().hit(IdentityFailpoints.BEFORE_RENAME);
+            environment.failpoints().hit("disk-identity-before-rename");
             environment.disk().rename(temporary, path);
-            environment.failpoints().hit(IdentityFailpoints.AFTER_RENAME);
+            environment.failpoints().hit("disk-identity-after-rename-before-dirsync");
             environment.disk().syncDirectory(path.resolveSibling("."));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + path, e);

@@ -233,9 +233,9 @@ public final class Wal implements AutoCloseable {
         }
         if (!ahead) writeSnapshot(batch.snapshot());
         writer.flush();
-        options.metrics().recordWrite(environment.clock().nanoTime() - start);
+        options.metrics().walWrite(environment.clock().nanoTime() - start);
         writtenBytes += writer.positionBytes() - before;
-        options.metrics().recordBytesWritten(writer.positionBytes() - before);
+        options.metrics().walBytes(writer.positionBytes() - before);
         environment.failpoints().hit(WalFailpoints.AFTER_WRITE);
     }
 
@@ -260,7 +260,7 @@ public final class Wal implements AutoCloseable {
         environment.failpoints().hit(WalFailpoints.IN_SYNC);
         segments.tail().file().sync();
         syncs++;
-        options.metrics().recordFsync(environment.clock().nanoTime() - start);
+        options.metrics().walFsync(environment.clock().nanoTime() - start);
         environment.failpoints().hit(WalFailpoints.AFTER_SYNC);
     }
 

@@ -5,11 +5,11 @@ public interface WalMetrics {
     WalMetrics NONE = new WalMetrics() {};
 
     /** Records the duration of a sync that a batch waited for. */
-    default void recordFsync(long nanos) {}
+    default void walFsync(long nanos) {}
 
     /** Records the duration of writing a batch to the operating system. */
-    default void recordWrite(long nanos) {}
+    default void walWrite(long nanos) {}
 
     /** Records the size of a written batch, including framing. */
-    default void recordBytesWritten(long bytes) {}
+    default void walBytes(long bytes) {}
 }

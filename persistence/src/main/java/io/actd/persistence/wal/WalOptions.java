@@ -38,14 +38,4 @@ public record WalOptions(long segmentBytes, int maxWals, WalMetrics metrics, Exe
     public WalOptions withMaxWals(int count) {
         return new WalOptions(segmentBytes, count, metrics, background);
     }
-
-    /** Returns a copy that reports writes and syncs to this listener. */
-    public WalOptions withMetrics(WalMetrics listener) {
-        return new WalOptions(segmentBytes, maxWals, listener, background);
-    }
-
-    /** Returns a copy that preallocates and purges segments on this executor. */
-    public WalOptions withBackground(Executor executor) {
-        return new WalOptions(segmentBytes, maxWals, metrics, executor);
-    }
 }

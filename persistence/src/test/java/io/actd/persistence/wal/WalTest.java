@@ -363,16 +363,16 @@ class WalTest {
         var syncs = new ArrayList<Long>();
         var metrics = new WalMetrics() {
             @Override
-            public void recordBytesWritten(long count) {
+            public void walBytes(long count) {
                 bytes.add(count);
             }
 
             @Override
-            public void recordFsync(long nanos) {
+            public void walFsync(long nanos) {
                 syncs.add(nanos);
             }
         };
-        try (var wal = fixture.create(SMALL.withMetrics(metrics))) {
+        try (var wal = fixture.create(new WalOptions(SMALL.segmentBytes(), SMALL.maxWals(), metrics, Runnable::run))) {
             wal.append(batch(null, entry(1, 1, 100)));
         }
         assertEquals(List.of(128L), bytes);

@@ -25,7 +25,10 @@ final class MessageText {
                     case PeerMessage.ProposalsRejected rejected ->
                         mix(107, rejected.term(), rejected.requestIds().size());
                     case PeerMessage.LeaderRequest request ->
-                        mix(104, request.requestId(), request.kind().name().hashCode());
+                        mix(
+                                104,
+                                request.requestId(),
+                                request.request().getClass().getSimpleName().hashCode());
                     case PeerMessage.LeaderResponse response -> mix(105, response.requestId(), 0);
                 };
         return mix(message.from(), message.to(), body);
@@ -83,7 +86,8 @@ final class MessageText {
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
                     case PeerMessage.ProposalsRejected rejected ->
                         "Refused " + rejected.requestIds().size();
-                    case PeerMessage.LeaderRequest request -> "LeaderRequest " + request.kind();
+                    case PeerMessage.LeaderRequest request ->
+                        "LeaderRequest " + request.request().getClass().getSimpleName();
                     case PeerMessage.LeaderResponse response -> "LeaderResponse " + response.error();
                 };
     }

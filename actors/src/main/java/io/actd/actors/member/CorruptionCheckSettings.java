@@ -1,4 +1,4 @@
-package io.actd.actors.corruption;
+package io.actd.actors.member;
 
 import java.time.Duration;
 
