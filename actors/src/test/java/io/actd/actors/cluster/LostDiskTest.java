@@ -18,6 +18,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberPromoteRequest;
 import java.nio.file.Path;
@@ -74,6 +75,9 @@ class LostDiskTest {
     @Test
     void addedMemberLosesFirstDisk_isReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
+            cluster.awaitAll(
+                    "added members await their disks",
+                    m -> m.api().state().members().allows(Feature.EXTENSIONS));
             var asked = cluster.leader();
             ok(asked.change(new MemberChange.Add(Member.newBuilder()
                     .setID(4)
