@@ -19,7 +19,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +33,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code actdctl} entry point and its global flags (spec ctl.md §1.1). */
 @Command(
@@ -44,9 +42,8 @@ import picocli.CommandLine.Spec;
             "",
             "\"actdctl options\" lists the global flags, such as --endpoints. They can also be set as ETCDCTL_FLAG."
         },
-        versionProvider = VersionCommand.class,
-        synopsisSubcommandLabel = "COMMAND")
-public final class Actdctl implements Runnable {
+        versionProvider = VersionCommand.class)
+public final class Actdctl extends CommandGroup {
     private static final String VARIABLE_PREFIX = "ETCDCTL_";
 
     /** Commands are created lazily, because reflecting over all of them would slow down startup. */
@@ -103,96 +100,61 @@ public final class Actdctl implements Runnable {
     @Option(names = "--version", versionHelp = true, description = "prints the version")
     boolean version;
 
-    @Option(
-            names = "--endpoints",
-            split = ",",
-            scope = INHERIT,
-            hidden = true,
-            description = "server endpoints (default 127.0.0.1:2379)")
+    @Option(names = "--endpoints", split = ",", description = "server endpoints (default 127.0.0.1:2379)")
     List<String> endpoints = List.of("127.0.0.1:2379");
 
     @Option(
             names = {"-w", "--write-out"},
-            scope = INHERIT,
-            hidden = true,
             description = "output format: fields, json, protobuf, simple or table (default simple)")
     String writeOut = "simple";
 
-    @Option(names = "--hex", scope = INHERIT, hidden = true, description = "prints bytes and IDs in hexadecimal")
+    @Option(names = "--hex", description = "prints bytes and IDs in hexadecimal")
     boolean hex;
 
-    @Option(
-            names = "--dial-timeout",
-            scope = INHERIT,
-            hidden = true,
-            description = "timeout for connecting (default 2s)")
+    @Option(names = "--dial-timeout", description = "timeout for connecting (default 2s)")
     String dialTimeout = "2s";
 
-    @Option(
-            names = "--command-timeout",
-            scope = INHERIT,
-            hidden = true,
-            description = "timeout for short-running commands (default 5s)")
+    @Option(names = "--command-timeout", description = "timeout for short-running commands (default 5s)")
     @Nullable
     String commandTimeout;
 
-    @Option(names = "--cacert", scope = INHERIT, hidden = true, description = "CA bundle for verifying servers")
+    @Option(names = "--cacert", description = "CA bundle for verifying servers")
     @Nullable
     Path cacert;
 
-    @Option(names = "--cert", scope = INHERIT, hidden = true, description = "client certificate file")
+    @Option(names = "--cert", description = "client certificate file")
     @Nullable
     Path cert;
 
-    @Option(names = "--key", scope = INHERIT, hidden = true, description = "private key of the client certificate")
+    @Option(names = "--key", description = "private key of the client certificate")
     @Nullable
     Path key;
 
-    @Option(
-            names = "--insecure-skip-tls-verify",
-            scope = INHERIT,
-            hidden = true,
-            description = "skips verification of server certificates")
+    @Option(names = "--insecure-skip-tls-verify", description = "skips verification of server certificates")
     boolean skipVerify;
 
     @Option(
             names = "--insecure-transport",
             fallbackValue = "true",
-            scope = INHERIT,
-            hidden = true,
             description = "uses plaintext for endpoints without a scheme (default true)")
     boolean insecureTransport = true;
 
-    @Option(
-            names = "--user",
-            scope = INHERIT,
-            hidden = true,
-            description = "NAME[:PASSWORD]; prompts for a missing password")
+    @Option(names = "--user", description = "NAME[:PASSWORD]; prompts for a missing password")
     String user = "";
 
-    @Option(names = "--password", scope = INHERIT, hidden = true, description = "password, unless given in --user")
+    @Option(names = "--password", description = "password, unless given in --user")
     @Nullable
     String password;
 
-    @Option(
-            names = "--auth-jwt-token",
-            scope = INHERIT,
-            hidden = true,
-            description = "JWT to use instead of a user and password")
+    @Option(names = "--auth-jwt-token", description = "JWT to use instead of a user and password")
     String jwtToken = "";
 
     @Option(
             names = {"-d", "--discovery-srv"},
-            scope = INHERIT,
-            hidden = true,
             description = "domain whose SRV records list the endpoints")
     String discoverySrv = "";
 
-    @Option(
-            names = "--discovery-srv-name",
-            scope = INHERIT,
-            hidden = true,
-            description = "suffix of the SRV service name")
+    @Option(names = "--discovery-srv-name", description = "suffix of the SRV service name")
     String discoverySrvName = "";
 
     /** The arguments after {@code --}: the command that {@code watch} runs for each event. */
@@ -200,33 +162,16 @@ public final class Actdctl implements Runnable {
 
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
 
-    @Option(
-            names = "--debug",
-            scope = INHERIT,
-            hidden = true,
-            description = "accepted for compatibility with etcdctl; has no effect")
+    @Option(names = "--debug", description = "accepted for compatibility with etcdctl; has no effect")
     boolean debug;
 
     /** Accepted for compatibility with etcdctl; has no effect. */
-    @Option(names = "--insecure-discovery", scope = INHERIT, hidden = true)
+    @Option(names = "--insecure-discovery")
     boolean insecureDiscovery;
 
     /** Accepted for compatibility with etcdctl; have no effect. */
-    @Option(
-            names = {"--keepalive-time", "--keepalive-timeout", "--max-request-bytes", "--max-recv-bytes"},
-            scope = INHERIT,
-            hidden = true)
+    @Option(names = {"--keepalive-time", "--keepalive-timeout", "--max-request-bytes", "--max-recv-bytes"})
     List<String> ignored = List.of();
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
-    @Override
-    public void run() {
-        var line = Objects.requireNonNull(spec).commandLine();
-        line.usage(line.getOut());
-    }
 
     /** Runs one command and exits with etcdctl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
@@ -239,6 +184,7 @@ public final class Actdctl implements Runnable {
     /** Runs a command line and returns the exit status. */
     int execute(Map<String, String> environment, String... args) {
         var line = new CommandLine(this);
+        makeFlagsGlobal(line.getCommandSpec());
         var wanted = Arrays.stream(args).filter(COMMANDS::containsKey).toList();
         boolean all = wanted.isEmpty() || wanted.stream().anyMatch(NEED_ALL_COMMANDS::contains);
         for (var name : all ? COMMANDS.keySet() : Set.copyOf(wanted)) {
@@ -259,6 +205,15 @@ public final class Actdctl implements Runnable {
                 hasConflictingVariable(environment, parsedArgs)
                         ? CommandException.ERROR
                         : CommandRunner.run(line, COMMANDS.keySet(), parsedArgs));
+    }
+
+    /** Lets every command accept the flags of this class. Only {@code actdctl options} lists them. */
+    private static void makeFlagsGlobal(CommandSpec root) {
+        for (var flag : List.copyOf(root.options())) {
+            if (flag.usageHelp() || flag.versionHelp()) continue;
+            root.remove(flag)
+                    .addOption(flag.toBuilder().scopeType(INHERIT).hidden(true).build());
+        }
     }
 
     private static String variable(String flag) {
@@ -346,9 +301,7 @@ public final class Actdctl implements Runnable {
     }
 
     List<URI> urls() {
-        var urls = new ArrayList<URI>();
-        for (var endpoint : endpoints()) urls.add(url(endpoint.strip()));
-        return urls;
+        return endpoints().stream().map(String::strip).map(this::url).toList();
     }
 
     URI url(String endpoint) {

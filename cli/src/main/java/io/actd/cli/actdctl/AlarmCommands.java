@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "alarm",
         description = "Lists and disarms alarms.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {AlarmCommands.ListCommand.class, AlarmCommands.Disarm.class})
 final class AlarmCommands extends CommandGroup {
     private static int printResponse(ClientCommand command, AlarmResponse response) {

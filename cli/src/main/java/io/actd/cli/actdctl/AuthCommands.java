@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "auth",
         description = "Enables and disables authentication.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {AuthCommands.Enable.class, AuthCommands.Disable.class, AuthCommands.Status.class})
 final class AuthCommands extends CommandGroup {
     @Command(name = "enable", description = "Enables authentication. The user root must exist.")

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import com.google.common.math.Stats;
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
@@ -7,11 +8,9 @@ import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DefragmentRequest;
-import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.api.RangeRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,7 +32,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = "Runs load tests against a cluster.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {CheckCommands.Perf.class, CheckCommands.Datascale.class})
 final class CheckCommands extends CommandGroup {
     private static final int PREFIX_IN_USE = 3;
@@ -66,12 +64,7 @@ final class CheckCommands extends CommandGroup {
         }
 
         final void requireEmpty(String prefix) {
-            var range = Range.of(List.of(prefix), true, false);
-            var request = RangeRequest.newBuilder()
-                    .setKey(range.key())
-                    .setRangeEnd(range.end())
-                    .setCountOnly(true)
-                    .build();
+            var request = Range.ofPrefix(prefix).get().setCountOnly(true).build();
             if (call(KVGrpc.getRangeMethod(), request).getCount() == 0) return;
             throw new CommandException(
                     PREFIX_IN_USE,
@@ -79,7 +72,7 @@ final class CheckCommands extends CommandGroup {
         }
 
         /** Puts random keys over many connections while {@code more} is true; returns how long each put took, in seconds. */
-        final List<Double> puts(String prefix, int valueBytes, LongPredicate more) {
+        final List<Double> puts(String prefix, int valueBytes, LongPredicate more) throws InterruptedException {
             var took = new ConcurrentLinkedQueue<Double>();
             var next = new AtomicLong();
             var threads = new ArrayList<Thread>();
@@ -98,11 +91,7 @@ final class CheckCommands extends CommandGroup {
                     }
                 }));
             }
-            try {
-                for (var thread : threads) thread.join();
-            } catch (InterruptedException e) {
-                throw CommandException.error("interrupted");
-            }
+            for (var thread : threads) thread.join();
             if (problem[0] != null) throw problem[0];
             return List.copyOf(took);
         }
@@ -119,11 +108,7 @@ final class CheckCommands extends CommandGroup {
         }
 
         final void cleanUp(String prefix) {
-            var range = Range.of(List.of(prefix), true, false);
-            var delete = DeleteRangeRequest.newBuilder()
-                    .setKey(range.key())
-                    .setRangeEnd(range.end())
-                    .build();
+            var delete = Range.ofPrefix(prefix).delete().build();
             long revision = client().call(KVGrpc.getDeleteRangeMethod(), delete, Duration.ofMinutes(1))
                     .getHeader()
                     .getRevision();
@@ -157,7 +142,7 @@ final class CheckCommands extends CommandGroup {
         String prefix = "/etcdctl-check-perf/";
 
         @Override
-        int run() {
+        int run() throws InterruptedException {
             var load = load();
             requireEmpty(prefix);
             long started = System.nanoTime();
@@ -172,12 +157,9 @@ final class CheckCommands extends CommandGroup {
                 });
             }
             cleanUp(prefix);
-            double average = took.stream().mapToDouble(s -> s).average().orElse(0);
-            double deviation = Math.sqrt(took.stream()
-                    .mapToDouble(s -> (s - average) * (s - average))
-                    .average()
-                    .orElse(0));
-            double slowest = took.stream().mapToDouble(s -> s).max().orElse(0);
+            var stats = Stats.of(took);
+            double deviation = stats.populationStandardDeviation();
+            double slowest = stats.max();
             long rate = Math.round((double) took.size() / SECONDS);
             boolean fast = rate >= load.rate * 0.9;
             boolean steady = slowest <= SLOWEST_SECONDS && deviation <= DEVIATION_SECONDS;
@@ -212,7 +194,7 @@ final class CheckCommands extends CommandGroup {
         String prefix = "/etcdctl-check-datascale/";
 
         @Override
-        int run() {
+        int run() throws InterruptedException {
             var load = load();
             requireEmpty(prefix);
             double before = residentBytes();
@@ -228,13 +210,13 @@ final class CheckCommands extends CommandGroup {
         }
 
         /** The resident memory of all endpoints together, from their metrics. */
-        private double residentBytes() {
+        private double residentBytes() throws InterruptedException {
             double bytes = 0;
             for (var endpoint : flags().urls()) bytes += residentBytes(endpoint);
             return bytes;
         }
 
-        private static double residentBytes(URI endpoint) {
+        private static double residentBytes(URI endpoint) throws InterruptedException {
             try (var client = HttpClient.newHttpClient()) {
                 var request =
                         HttpRequest.newBuilder(endpoint.resolve("/metrics")).build();
@@ -248,8 +230,6 @@ final class CheckCommands extends CommandGroup {
                                 CommandException.error(endpoint + "/metrics has no process_resident_memory_bytes"));
             } catch (IOException e) {
                 throw CommandException.error("cannot read " + endpoint + "/metrics: " + e.getMessage());
-            } catch (InterruptedException e) {
-                throw CommandException.error("interrupted");
             }
         }
     }

@@ -6,7 +6,10 @@ import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -36,7 +39,7 @@ abstract class ClientCommand implements Callable<Integer> {
     private @Nullable RpcClient client;
 
     /** Runs the command, and returns the exit status. */
-    abstract int run();
+    abstract int run() throws InterruptedException;
 
     @Override
     public final Integer call() {
@@ -50,6 +53,8 @@ abstract class ClientCommand implements Callable<Integer> {
             throw explained(2, e);
         } catch (CommandException e) {
             throw explained(e.exitCode(), e);
+        } catch (InterruptedException e) {
+            throw CommandException.error("interrupted");
         } catch (UncheckedIOException e) {
             if (!CommandRunner.reason(e).equals("Broken pipe")) throw e;
             return 0; // the reader has closed the pipe
@@ -139,6 +144,12 @@ abstract class ClientCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** Lets another command print to the output of this command. */
+    final <C extends ClientCommand> C withSharedOutput(C command) {
+        command.spec = spec;
+        return command;
+    }
+
     /** Prints a response that has only a header. */
     final int printHeaderOnly(Message response, ResponseHeader header, String simple) {
         requireFormat("simple", "json", "protobuf", "fields");
@@ -202,6 +213,22 @@ abstract class ClientCommand implements Callable<Integer> {
             if (prefix) return key.isEmpty() ? new Range(ZERO_BYTE, ZERO_BYTE) : new Range(key, prefixEnd(key));
             if (fromKey) return new Range(key.isEmpty() ? ZERO_BYTE : key, ZERO_BYTE);
             return new Range(key, args.size() > 1 ? bytes(args.get(1)) : ByteString.EMPTY);
+        }
+
+        static Range ofPrefix(String prefix) {
+            return of(List.of(prefix), true, false);
+        }
+
+        RangeRequest.Builder get() {
+            return RangeRequest.newBuilder().setKey(key).setRangeEnd(end);
+        }
+
+        DeleteRangeRequest.Builder delete() {
+            return DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end);
+        }
+
+        WatchCreateRequest.Builder watch() {
+            return WatchCreateRequest.newBuilder().setKey(key).setRangeEnd(end).setFragment(true);
         }
     }
 

@@ -2,10 +2,12 @@ package io.actd.cli.actdctl;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** A command that only groups subcommands, e.g. {@code member}. Without a subcommand it shows its help. */
+@Command(synopsisSubcommandLabel = "COMMAND")
 abstract class CommandGroup implements Runnable {
     @Spec
     @Nullable

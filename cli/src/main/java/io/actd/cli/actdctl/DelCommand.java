@@ -34,15 +34,11 @@ final class DelCommand extends ClientCommand {
             throw badArguments("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
         }
         var keys = Range.of(args, prefix, fromKey);
-        return DeleteRangeRequest.newBuilder()
-                .setKey(keys.key())
-                .setRangeEnd(keys.end())
-                .setPrevKv(prevKv)
-                .build();
+        return keys.delete().setPrevKv(prevKv).build();
     }
 
     @Override
-    int run() {
+    int run() throws InterruptedException {
         requireFormat("simple", "json", "protobuf", "fields");
         var request = request();
         if (args.size() > 1 && !range) warnAndWait();
@@ -50,15 +46,11 @@ final class DelCommand extends ClientCommand {
         return print(call(KVGrpc.getDeleteRangeMethod(), request));
     }
 
-    private void warnAndWait() {
+    private void warnAndWait() throws InterruptedException {
         printError("Warning: Keys between \"" + args.get(0) + "\" and \"" + args.get(1)
                 + "\" will be deleted. Please interrupt"
                 + " the command within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.");
-        try {
-            Thread.sleep(WARNING_DELAY_MILLIS);
-        } catch (InterruptedException e) {
-            throw badArguments("interrupted");
-        }
+        Thread.sleep(WARNING_DELAY_MILLIS);
     }
 
     int print(DeleteRangeResponse response) {

@@ -2,13 +2,12 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,10 +46,10 @@ final class DiffCommand extends ClientCommand {
         if (compared.getFirst() < 1) throw badArguments("the first revision of a store is 1");
         var before = keyValues(compared.getFirst());
         var after = keyValues(compared.size() < 2 ? 0 : compared.getLast());
-        var keys = new TreeMap<ByteString, Boolean>(ByteString.unsignedLexicographicalComparator());
-        before.keySet().forEach(key -> keys.put(key, true));
-        after.keySet().forEach(key -> keys.put(key, true));
-        for (var key : keys.keySet()) {
+        var keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+        keys.addAll(before.keySet());
+        keys.addAll(after.keySet());
+        for (var key : keys) {
             var old = before.get(key);
             var now = after.get(key);
             if (old != null && now != null && old.getValue().equals(now.getValue())) continue;
@@ -69,10 +68,7 @@ final class DiffCommand extends ClientCommand {
 
     private Map<ByteString, KeyValue> keyValues(long revision) {
         var range = Range.of(args.isEmpty() ? List.of("") : args, true, false);
-        var request = RangeRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
-                .setRevision(revision);
+        var request = range.get().setRevision(revision);
         var keyValues = new LinkedHashMap<ByteString, KeyValue>();
         call(KVGrpc.getRangeMethod(), request.build()).getKvsList().forEach(kv -> keyValues.put(kv.getKey(), kv));
         return keyValues;

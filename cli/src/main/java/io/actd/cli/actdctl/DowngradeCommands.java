@@ -8,7 +8,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "downgrade",
         description = "Downgrades the cluster version.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {DowngradeCommands.Validate.class, DowngradeCommands.Enable.class, DowngradeCommands.Cancel.class
         })
 final class DowngradeCommands extends CommandGroup {

@@ -12,8 +12,10 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,14 +23,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "endpoint",
         description = "Inspects individual endpoints.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {EndpointCommands.Health.class, EndpointCommands.Status.class, EndpointCommands.HashKv.class})
 final class EndpointCommands extends CommandGroup {
     @Command(name = "health", description = "Checks the health of each endpoint.")
     static final class Health extends PerEndpointCommand {
         private static final String DENIED = "etcdserver: permission denied";
 
-        private record EndpointHealth(String endpoint, boolean healthy, String took, String error) {}
+        private record EndpointHealth(String endpoint, boolean healthy, String took, String error) {
+            GoJson json() {
+                var json = new GoJson()
+                        .put("endpoint", endpoint)
+                        .put("health", healthy)
+                        .put("took", took);
+                return error.isEmpty() ? json : json.put("error", error);
+            }
+        }
 
         @Override
         int run() {
@@ -37,12 +46,7 @@ final class EndpointCommands extends CommandGroup {
             switch (format()) {
                 case "simple" -> all.forEach(this::simple);
                 case "json" ->
-                    println(json(all.stream()
-                            .map(result -> "{\"endpoint\":" + GoJson.string(result.endpoint) + ",\"health\":"
-                                    + result.healthy
-                                    + ",\"took\":\"" + result.took + "\""
-                                    + (result.error.isEmpty() ? "" : ",\"error\":" + GoJson.string(result.error)) + "}")
-                            .toList()));
+                    println(GoJson.of(all.stream().map(EndpointHealth::json).toList()));
                 case "fields" -> {
                     for (var result : all) {
                         println("\"Endpoint\" : " + GoText.quote(result.endpoint));
@@ -94,64 +98,69 @@ final class EndpointCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "status", description = "Prints the version, size, role and Raft indexes of each endpoint.")
-    static final class Status extends PerEndpointCommand {
-        private record EndpointStatus(String endpoint, StatusResponse status) {}
+    /** Makes the same call at each endpoint, and prints a row for each response. */
+    private abstract static class Report<R> extends PerEndpointCommand {
+        abstract List<String> cells(String endpoint, R response);
 
-        @Override
-        int run() {
+        abstract void fields(String endpoint, R response);
+
+        final <Q> int report(String subject, MethodDescriptor<Q, R> method, Q request, Table table) {
             requireFormat("simple", "json", "fields", "table");
-            var all = new ArrayList<EndpointStatus>();
-            boolean failed = false;
+            var json = new ArrayList<GoJson>();
+            var jsonName = Objects.requireNonNull(method.getBareMethodName());
+            int status = 0;
             for (var server : servers()) {
                 try (var client = server.client()) {
-                    all.add(new EndpointStatus(
-                            server.name(),
-                            client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())));
+                    var response = client.call(method, request);
+                    switch (format()) {
+                        case "simple" -> println(String.join(", ", cells(server.name(), response)));
+                        case "json" ->
+                            json.add(new GoJson().put("Endpoint", server.name()).put(jsonName, response));
+                        case "fields" -> fields(server.name(), response);
+                        default -> table.row(cells(server.name(), response).toArray(String[]::new));
+                    }
                 } catch (RpcException e) {
-                    failed = true;
-                    printError("Failed to get the status of endpoint " + server.name() + " (" + e.text() + ")");
+                    status = CommandException.ERROR;
+                    printError(
+                            "Failed to get the " + subject + " of endpoint " + server.name() + " (" + e.text() + ")");
                 }
             }
-            switch (format()) {
-                case "simple" -> all.forEach(result -> cells(cells(result)));
-                case "json" ->
-                    println(json(all.stream()
-                            .map(result -> "{\"Endpoint\":" + GoJson.string(result.endpoint) + ",\"Status\":"
-                                    + GoJson.of(result.status) + "}")
-                            .toList()));
-                case "fields" -> all.forEach(this::fields);
-                default -> {
-                    var table = new Table(
-                            "Endpoint",
-                            "ID",
-                            "Version",
-                            "Storage Version",
-                            "DB Size",
-                            "In Use",
-                            "Percentage Not In Use",
-                            "Quota",
-                            "Is Leader",
-                            "Is Learner",
-                            "Raft Term",
-                            "Raft Index",
-                            "Raft Applied Index",
-                            "Errors",
-                            "Downgrade Target Version",
-                            "Downgrade Enabled");
-                    all.forEach(result -> table.row(cells(result).toArray(String[]::new)));
-                    print(table.toString());
-                }
-            }
-            return failed ? CommandException.ERROR : 0;
+            if (format().equals("json")) println(GoJson.of(json));
+            if (format().equals("table")) print(table.toString());
+            return status;
+        }
+    }
+
+    @Command(name = "status", description = "Prints the version, size, role and Raft indexes of each endpoint.")
+    static final class Status extends Report<StatusResponse> {
+        @Override
+        int run() {
+            var table = new Table(
+                    "Endpoint",
+                    "ID",
+                    "Version",
+                    "Storage Version",
+                    "DB Size",
+                    "In Use",
+                    "Percentage Not In Use",
+                    "Quota",
+                    "Is Leader",
+                    "Is Learner",
+                    "Raft Term",
+                    "Raft Index",
+                    "Raft Applied Index",
+                    "Errors",
+                    "Downgrade Target Version",
+                    "Downgrade Enabled");
+            return report("status", MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), table);
         }
 
-        private static List<String> cells(EndpointStatus result) {
-            var status = result.status;
+        @Override
+        List<String> cells(String endpoint, StatusResponse status) {
             long id = status.getHeader().getMemberId();
             long unused = status.getDbSize() - status.getDbSizeInUse();
             return List.of(
-                    result.endpoint,
+                    endpoint,
                     Long.toHexString(id),
                     status.getVersion(),
                     status.getStorageVersion(),
@@ -169,8 +178,8 @@ final class EndpointCommands extends CommandGroup {
                     "" + status.getDowngradeInfo().getEnabled());
         }
 
-        private void fields(EndpointStatus result) {
-            var status = result.status;
+        @Override
+        void fields(String endpoint, StatusResponse status) {
             printFields(status.getHeader());
             println("\"Version\" : " + GoText.quote(status.getVersion()));
             println("\"StorageVersion\" : " + GoText.quote(status.getStorageVersion()));
@@ -184,7 +193,7 @@ final class EndpointCommands extends CommandGroup {
             println("\"RaftAppliedIndex\" : " + status.getRaftAppliedIndex());
             println("\"Errors\" : ["
                     + status.getErrorsList().stream().map(GoText::quote).collect(Collectors.joining(" ")) + "]");
-            println("\"Endpoint\" : " + GoText.quote(result.endpoint));
+            println("\"Endpoint\" : " + GoText.quote(endpoint));
             println("\"DowngradeTargetVersion\" : "
                     + GoText.quote(status.getDowngradeInfo().getTargetVersion()));
             println("\"DowngradeEnabled\" : " + status.getDowngradeInfo().getEnabled());
@@ -195,56 +204,29 @@ final class EndpointCommands extends CommandGroup {
     @Command(
             name = "hashkv",
             description = "Prints the key-value hash of each endpoint. At the same revision, all members must agree.")
-    static final class HashKv extends PerEndpointCommand {
-        private record EndpointHash(String endpoint, HashKVResponse hash) {}
+    static final class HashKv extends Report<HashKVResponse> {
 
         @Option(names = "--rev", description = "last revision to hash (default: current)")
         long revision;
 
         @Override
         int run() {
-            requireFormat("simple", "json", "fields", "table");
-            var all = new ArrayList<EndpointHash>();
-            boolean failed = false;
-            for (var server : servers()) {
-                try (var client = server.client()) {
-                    var request =
-                            HashKVRequest.newBuilder().setRevision(revision).build();
-                    all.add(new EndpointHash(server.name(), client.call(MaintenanceGrpc.getHashKVMethod(), request)));
-                } catch (RpcException e) {
-                    failed = true;
-                    printError("Failed to get the hash of endpoint " + server.name() + " (" + e.text() + ")");
-                }
-            }
-            switch (format()) {
-                case "simple" -> all.forEach(result -> cells(cells(result)));
-                case "json" ->
-                    println(json(all.stream()
-                            .map(result -> "{\"Endpoint\":" + GoJson.string(result.endpoint) + ",\"HashKV\":"
-                                    + GoJson.of(result.hash) + "}")
-                            .toList()));
-                case "fields" -> all.forEach(this::fields);
-                default -> {
-                    var table = new Table("Endpoint", "Hash", "Hash Revision");
-                    all.forEach(result -> table.row(cells(result).toArray(String[]::new)));
-                    print(table.toString());
-                }
-            }
-            return failed ? CommandException.ERROR : 0;
+            var request = HashKVRequest.newBuilder().setRevision(revision).build();
+            var table = new Table("Endpoint", "Hash", "Hash Revision");
+            return report("hash", MaintenanceGrpc.getHashKVMethod(), request, table);
         }
 
-        private static List<String> cells(EndpointHash result) {
-            return List.of(
-                    result.endpoint,
-                    Integer.toUnsignedString(result.hash.getHash()),
-                    "" + result.hash.getHashRevision());
+        @Override
+        List<String> cells(String endpoint, HashKVResponse hash) {
+            return List.of(endpoint, Integer.toUnsignedString(hash.getHash()), "" + hash.getHashRevision());
         }
 
-        private void fields(EndpointHash result) {
-            printFields(result.hash.getHeader());
-            println("\"Endpoint\" : " + GoText.quote(result.endpoint));
-            println("\"Hash\" : " + Integer.toUnsignedString(result.hash.getHash()));
-            println("\"HashRevision\" : " + result.hash.getHashRevision());
+        @Override
+        void fields(String endpoint, HashKVResponse hash) {
+            printFields(hash.getHeader());
+            println("\"Endpoint\" : " + GoText.quote(endpoint));
+            println("\"Hash\" : " + Integer.toUnsignedString(hash.getHash()));
+            println("\"HashRevision\" : " + hash.getHashRevision());
             println("");
         }
     }

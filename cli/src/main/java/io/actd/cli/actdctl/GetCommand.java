@@ -132,9 +132,7 @@ final class GetCommand extends ClientCommand {
         if (!at.isEmpty() && revision != 0)
             throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
         var range = Range.of(args, prefix, fromKey);
-        return RangeRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
+        return range.get()
                 .setLimit(limit)
                 .setSortOrder(sortOrder())
                 .setSortTarget(sortTarget())

@@ -1,90 +1,96 @@
 package io.actd.cli.actdctl;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageOrBuilder;
-import java.util.Base64;
+import io.actd.protocol.api.ResponseOp;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes messages as etcdctl does with {@code -w json} (spec CT-5): field names from the .proto files, unquoted
  * numbers, bytes in base64, and zero values omitted.
  */
 final class GoJson {
-    private final boolean hexIds;
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
 
-    /**
-     * @param hexIds whether IDs are written as hexadecimal strings
-     */
-    GoJson(boolean hexIds) {
-        this.hexIds = hexIds;
+    private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+
+    /** Adds a field with any value that {@link #of} accepts. */
+    GoJson put(String name, @Nullable Object value) {
+        fields.put(name, value);
+        return this;
     }
 
-    static String of(Message message) {
-        return new GoJson(false).text(message);
-    }
-
-    String text(MessageOrBuilder message) {
-        var fields = "{" + fields(message) + "}";
+    /** Returns an object with the fields of a message, to which more can be added. */
+    static GoJson object(Message message, boolean hexIds) {
+        var json = new GoJson();
+        message.getAllFields().forEach((field, value) -> json.put(field.getName(), convert(field, value, hexIds)));
         // In Go, a oneof field is a nested struct.
-        return message.getDescriptorForType().getName().equals("ResponseOp") ? "{\"Response\":" + fields + "}" : fields;
+        return message instanceof ResponseOp ? new GoJson().put("Response", json) : json;
     }
 
-    /** The fields of a message, without braces around them. */
-    String fields(MessageOrBuilder message) {
-        return message.getAllFields().entrySet().stream()
-                .map(field -> "\"" + field.getKey().getName() + "\":" + value(field.getKey(), field.getValue()))
-                .collect(Collectors.joining(","));
-    }
-
-    private String value(FieldDescriptor field, Object value) {
-        if (value instanceof List<?> many) {
-            return many.stream().map(each -> one(field, each)).collect(Collectors.joining(",", "[", "]"));
-        }
-        return one(field, value);
-    }
-
-    private String one(FieldDescriptor field, Object value) {
+    private static Object convert(FieldDescriptor field, Object value, boolean hexIds) {
+        boolean isId = field.getName().equals("ID") || field.getName().endsWith("_id");
         return switch (value) {
-            case Message message -> text(message);
-            case ByteString bytes -> "\"" + Base64.getEncoder().encodeToString(bytes.toByteArray()) + "\"";
-            case String text -> string(text);
-            case EnumValueDescriptor choice -> Integer.toString(choice.getNumber());
+            case List<?> all ->
+                all.stream().map(each -> convert(field, each, hexIds)).toList();
+            case Message message -> object(message, hexIds);
+            case EnumValueDescriptor choice -> choice.getNumber();
             case Long number
-            when isUnsigned(field) ->
-                hexIds && isId(field) ? "\"" + Long.toHexString(number) + "\"" : Long.toUnsignedString(number);
-            case Integer number when isUnsigned(field) -> Integer.toUnsignedString(number);
-            default -> value.toString();
+            when field.getType() == FieldDescriptor.Type.UINT64 ->
+                hexIds && isId ? Long.toHexString(number) : new BigInteger(Long.toUnsignedString(number));
+            case Integer number when field.getType() == FieldDescriptor.Type.UINT32 -> Integer.toUnsignedLong(number);
+            default -> value;
         };
     }
 
-    private static boolean isUnsigned(FieldDescriptor field) {
-        return field.getType() == FieldDescriptor.Type.UINT64 || field.getType() == FieldDescriptor.Type.UINT32;
-    }
-
-    private static boolean isId(FieldDescriptor field) {
-        return field.getName().equals("ID") || field.getName().endsWith("_id");
-    }
-
-    static String string(String text) {
-        var json = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> json.append("\\\"");
-                case '\\' -> json.append("\\\\");
-                case '\n' -> json.append("\\n");
-                case '\r' -> json.append("\\r");
-                case '\t' -> json.append("\\t");
-                default -> {
-                    if (c < 0x20 || c == '<' || c == '>' || c == '&') json.append(String.format("\\u%04x", (int) c));
-                    else json.append(c);
-                }
-            }
+    /** Formats an object, a message, bytes, a string, a number, a boolean, or a list of these. */
+    static String of(Object value) {
+        var text = new StringWriter();
+        try (var json = FACTORY.createGenerator(text)) {
+            write(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return json.append('"').toString();
+        // Go escapes these for HTML. They can occur only within strings.
+        return text.toString().replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
+    }
+
+    private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+        switch (value) {
+            case GoJson object -> {
+                json.writeStartObject();
+                for (var field : object.fields.entrySet()) {
+                    json.writeFieldName(field.getKey());
+                    write(json, field.getValue());
+                }
+                json.writeEndObject();
+            }
+            case List<?> all -> {
+                json.writeStartArray();
+                for (var each : all) write(json, each);
+                json.writeEndArray();
+            }
+            case Message message -> write(json, object(message, false));
+            case ByteString bytes -> json.writeBinary(bytes.toByteArray());
+            case null, default -> json.writeObject(value);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return of(this);
     }
 }

@@ -2,20 +2,23 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
+import io.actd.protocol.GoDuration;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Formats and parses strings, numbers and durations as Go does, because scripts expect that from etcdctl. */
 final class GoText {
+    private static final String ESCAPED = "\u0007\b\f\n\r\t\u000b\\\"'";
+    private static final String ESCAPE_NAMES = "abfnrtv\\\"'";
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|[^'\"\\s]\\S*");
     private static final Pattern ESCAPE = Pattern.compile(
             "\\\\(?:([abfnrtv\\\\\"'])|x(\\p{XDigit}{2})|([0-3][0-7]{2})|(u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}))?");
-    private static final Pattern DURATION_PART = Pattern.compile("([0-9]*\\.?[0-9]+)(h|ms|m|s|us|µs|ns)");
 
     private GoText() {}
 
@@ -45,29 +48,16 @@ final class GoText {
     }
 
     private static void escape(StringBuilder text, int c) {
-        switch (c) {
-            case '"' -> text.append("\\\"");
-            case '\\' -> text.append("\\\\");
-            case 7 -> text.append("\\a");
-            case '\b' -> text.append("\\b");
-            case '\f' -> text.append("\\f");
-            case '\n' -> text.append("\\n");
-            case '\r' -> text.append("\\r");
-            case '\t' -> text.append("\\t");
-            case 11 -> text.append("\\v");
-            default -> {
-                if (c < 0x20 || c == 0x7f) text.append(String.format(Locale.ROOT, "\\x%02x", c));
-                else if (Character.isISOControl(c)) text.append(String.format(Locale.ROOT, "\\u%04x", c));
-                else text.appendCodePoint(c);
-            }
-        }
+        int named = c == '\'' ? -1 : ESCAPED.indexOf(c);
+        if (named >= 0) text.append('\\').append(ESCAPE_NAMES.charAt(named));
+        else if (Character.isISOControl(c))
+            text.append(String.format(Locale.ROOT, c < 0x80 ? "\\x%02x" : "\\u%04x", c));
+        else text.appendCodePoint(c);
     }
 
     /** The bytes in the form of {@code --hex}: {@code \x66\x6f}. */
     static String hex(ByteString bytes) {
-        var text = new StringBuilder();
-        for (byte b : bytes) text.append(String.format(Locale.ROOT, "\\x%02x", b));
-        return text.toString();
+        return HexFormat.of().withPrefix("\\x").formatHex(bytes.toByteArray());
     }
 
     /** Splits a line into arguments and removes their quotes. */
@@ -92,7 +82,7 @@ final class GoText {
             bytes.writeBytes(
                     RawArguments.bytes(text.substring(end, escape.start())).toByteArray());
             if (escape.group(1) != null) {
-                bytes.write("\u0007\b\f\n\r\t\u000b\\\"'".charAt("abfnrtv\\\"'".indexOf(escape.group(1))));
+                bytes.write(ESCAPED.charAt(ESCAPE_NAMES.indexOf(escape.group(1))));
             } else if (escape.group(2) != null) {
                 bytes.write(Integer.parseInt(escape.group(2), 16));
             } else if (escape.group(3) != null) {
@@ -113,46 +103,19 @@ final class GoText {
 
     /** Writes a duration, e.g. {@code 1.5s}, {@code 2.887ms}, {@code 1m2s}. */
     static String duration(long nanos) {
-        if (nanos == 0) return "0s";
-        if (nanos < 1_000) return nanos + "ns";
-        if (nanos < 1_000_000) return number(nanos / 1e3) + "µs";
-        if (nanos < 1_000_000_000) return number(nanos / 1e6) + "ms";
-        long minutes = nanos / 60_000_000_000L;
-        var seconds = number(nanos % 60_000_000_000L / 1e9) + "s";
-        if (minutes == 0) return seconds;
-        return (minutes >= 60 ? minutes / 60 + "h" : "") + minutes % 60 + "m" + seconds;
-    }
-
-    private static String number(double value) {
-        return new java.math.BigDecimal(value)
-                .setScale(9, java.math.RoundingMode.HALF_UP)
-                .stripTrailingZeros()
-                .toPlainString();
+        return GoDuration.format(Duration.ofNanos(nanos));
     }
 
     /** Reads e.g. {@code 5s}, {@code 1m30s}, {@code 500ms}. */
     static Duration duration(String flag, String text) {
-        double nanos = 0;
-        var matcher = DURATION_PART.matcher(text);
-        int end = 0;
-        while (matcher.find() && matcher.start() == end) {
-            double unit =
-                    switch (matcher.group(2)) {
-                        case "h" -> 3600e9;
-                        case "m" -> 60e9;
-                        case "s" -> 1e9;
-                        case "ms" -> 1e6;
-                        case "ns" -> 1;
-                        default -> 1e3;
-                    };
-            nanos += Double.parseDouble(matcher.group(1)) * unit;
-            end = matcher.end();
+        try {
+            var duration = GoDuration.parse(text);
+            if (!duration.isNegative()) return duration;
+        } catch (IllegalArgumentException e) {
+            // reported below
         }
-        if (!text.equals("0") && (end != text.length() || end == 0)) {
-            throw CommandException.error("invalid argument \"" + text + "\" for \"--" + flag
-                    + "\" flag: time: invalid duration \"" + text + "\", use e.g. 5s or 1m30s");
-        }
-        return Duration.ofNanos((long) nanos);
+        throw CommandException.error("invalid argument \"" + text + "\" for \"--" + flag
+                + "\" flag: time: invalid duration \"" + text + "\", use e.g. 5s or 1m30s");
     }
 
     /** Reads a number, or fails with Go's error text. */

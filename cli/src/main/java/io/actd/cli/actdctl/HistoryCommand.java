@@ -79,8 +79,9 @@ final class HistoryCommand extends ClientCommand {
         var time = unixMillis == 0 ? "" : ", " + PointInTime.exactText(unixMillis);
         boolean deleted = change.getVersion() == 0;
         if (format().equals("json")) {
-            println("{" + new GoJson(false).fields(change) + (unixMillis == 0 ? "" : ",\"unix_millis\":" + unixMillis)
-                    + (deleted ? ",\"deleted\":true}" : "}"));
+            var json = GoJson.object(change, false);
+            if (unixMillis != 0) json.put("unix_millis", unixMillis);
+            println(deleted ? json.put("deleted", true) : json);
         } else if (deleted) {
             println("revision " + change.getModRevision() + ", deleted" + time);
         } else {

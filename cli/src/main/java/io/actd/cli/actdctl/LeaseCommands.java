@@ -11,7 +11,6 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.ResponseHeader;
-import java.util.Base64;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "lease",
         description = "Manages leases, which delete their keys on expiry.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             LeaseCommands.Grant.class,
             LeaseCommands.Revoke.class,
@@ -40,8 +38,8 @@ final class LeaseCommands extends CommandGroup {
     }
 
     /** Inlines the header's fields: in lease responses, Go embeds the header. */
-    private static String json(ResponseHeader header, String more) {
-        return "{" + new GoJson(false).fields(header) + more + "}";
+    private static GoJson json(ResponseHeader header) {
+        return GoJson.object(header, false);
     }
 
     @Command(name = "grant", description = "Creates a lease: grant SECONDS.")
@@ -54,10 +52,10 @@ final class LeaseCommands extends CommandGroup {
             var request = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
             var response = call(LeaseGrpc.getLeaseGrantMethod(), request);
             if (format().equals("json")) {
-                println(json(
-                        response.getHeader(),
-                        ",\"ID\":" + response.getID() + ",\"TTL\":" + response.getTTL() + ",\"Error\":"
-                                + GoJson.string(response.getError())));
+                println(json(response.getHeader())
+                        .put("ID", response.getID())
+                        .put("TTL", response.getTTL())
+                        .put("Error", response.getError()));
                 return 0;
             }
             return printFormatted(
@@ -102,7 +100,11 @@ final class LeaseCommands extends CommandGroup {
                     .build();
             var response = call(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
             if (format().equals("json")) {
-                println(json(response));
+                println(json(response.getHeader())
+                        .put("id", response.getID())
+                        .put("ttl", response.getTTL())
+                        .put("granted-ttl", response.getGrantedTTL())
+                        .put("keys", response.getKeysCount() == 0 ? null : response.getKeysList()));
                 return 0;
             }
             return printFormatted(response, () -> println(simple(response)), () -> {
@@ -112,17 +114,6 @@ final class LeaseCommands extends CommandGroup {
                 println("\"GrantedTTL\" : " + response.getGrantedTTL());
                 response.getKeysList().forEach(key -> println("\"Key\" : " + GoText.quote(key)));
             });
-        }
-
-        private static String json(LeaseTimeToLiveResponse response) {
-            var attached = response.getKeysList().stream()
-                    .map(key -> "\"" + Base64.getEncoder().encodeToString(key.toByteArray()) + "\"")
-                    .collect(Collectors.joining(",", "[", "]"));
-            return LeaseCommands.json(
-                    response.getHeader(),
-                    ",\"id\":" + response.getID() + ",\"ttl\":" + response.getTTL()
-                            + ",\"granted-ttl\":" + response.getGrantedTTL()
-                            + ",\"keys\":" + (response.getKeysCount() == 0 ? "null" : attached));
         }
 
         private String simple(LeaseTimeToLiveResponse response) {
@@ -144,10 +135,8 @@ final class LeaseCommands extends CommandGroup {
             requireFormat("simple", "json", "protobuf", "fields");
             var response = call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
             if (format().equals("json")) {
-                var leases = response.getLeasesList().stream()
-                        .map(lease -> "{\"id\":" + lease.getID() + "}")
-                        .collect(Collectors.joining(",", "[", "]"));
-                println(json(response.getHeader(), ",\"leases\":" + leases));
+                var leases = response.getLeasesList().stream().map(lease -> new GoJson().put("id", lease.getID()));
+                println(json(response.getHeader()).put("leases", leases.toList()));
                 return 0;
             }
             return printFormatted(
@@ -197,7 +186,7 @@ final class LeaseCommands extends CommandGroup {
 
         private void print(LeaseKeepAliveResponse response) {
             if (format().equals("json")) {
-                println(json(response.getHeader(), ",\"ID\":" + response.getID() + ",\"TTL\":" + response.getTTL()));
+                println(json(response.getHeader()).put("ID", response.getID()).put("TTL", response.getTTL()));
                 return;
             }
             printFormatted(

@@ -26,7 +26,7 @@ final class LockCommand extends ClientCommand {
     long ttlSeconds = 10;
 
     @Override
-    int run() {
+    int run() throws InterruptedException {
         if (args.isEmpty()) throw badArguments("lock takes a lock name argument and an optional command to execute");
         requireFormat("simple", "json", "protobuf", "fields");
         try (var session = new Session(client(), ttlSeconds)) {
@@ -34,7 +34,7 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private int lock(Session session) {
+    private int lock(Session session) throws InterruptedException {
         var request = LockRequest.newBuilder()
                 .setName(bytes(args.getFirst()))
                 .setLease(session.lease())
@@ -43,9 +43,7 @@ final class LockCommand extends ClientCommand {
                 client().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
         session.markAcquired();
         if (args.size() > 1) return execute(own.getKvs(0));
-        var printed = new GetCommand();
-        printed.spec = spec;
-        printed.print(own);
+        withSharedOutput(new GetCommand()).print(own);
         flush();
         session.awaitExpiry();
         throw CommandException.error("session expired");
@@ -57,7 +55,7 @@ final class LockCommand extends ClientCommand {
                 UnlockRequest.newBuilder().setKey(lock.getKey()).build());
     }
 
-    private int execute(KeyValue lock) {
+    private int execute(KeyValue lock) throws InterruptedException {
         try {
             var process = new ProcessBuilder(args.subList(1, args.size())).inheritIO();
             process.environment().put("ETCD_LOCK_KEY", lock.getKey().toStringUtf8());
@@ -69,8 +67,6 @@ final class LockCommand extends ClientCommand {
         } catch (IOException e) {
             unlock(lock);
             throw CommandException.error(String.valueOf(e.getMessage()));
-        } catch (InterruptedException e) {
-            throw CommandException.error("interrupted");
         }
     }
 }

@@ -4,13 +4,12 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.TlsOptions;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -75,9 +74,7 @@ final class MakeMirrorCommand extends ClientCommand {
     @Override
     int run() {
         requireArgs(1, 1, "make-mirror takes one destination argument");
-        var reporter = new Thread(this::reportProgress, "progress");
-        reporter.setDaemon(true);
-        reporter.start();
+        Thread.ofPlatform().daemon().name("progress").start(this::reportProgress);
         try (var destinationClient = new RpcClient(destination())) {
             long next = revision > 0 ? revision : copyAll(destinationClient) + 1;
             follow(destinationClient, next);
@@ -120,11 +117,7 @@ final class MakeMirrorCommand extends ClientCommand {
 
     /** Copies all keys of one revision page by page, and returns that revision. */
     private long copyAll(RpcClient to) {
-        var range = Range.of(List.of(prefix), true, false);
-        var request = RangeRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
-                .setLimit(1000);
+        var request = Range.ofPrefix(prefix).get().setLimit(1000);
         while (true) {
             var page = call(KVGrpc.getRangeMethod(), request.build());
             if (request.getRevision() == 0) request.setRevision(page.getHeader().getRevision());
@@ -153,19 +146,14 @@ final class MakeMirrorCommand extends ClientCommand {
     }
 
     private void follow(RpcClient to, long from) {
-        var range = Range.of(List.of(prefix), true, false);
         try (var stream = client().stream(WatchGrpc.getWatchMethod())) {
-            var create = WatchCreateRequest.newBuilder()
-                    .setKey(range.key())
-                    .setRangeEnd(range.end())
-                    .setStartRevision(from)
-                    .setFragment(true);
+            var create = Range.ofPrefix(prefix).watch().setStartRevision(from);
             stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
             for (var response = stream.next(Long.MAX_VALUE); response != null; response = stream.next(Long.MAX_VALUE)) {
                 if (response.getCanceled()) {
                     throw CommandException.error(
                             response.getCompactRevision() > 0
-                                    ? "etcdserver: mvcc: required revision has been compacted"
+                                    ? EtcdError.COMPACTED.text()
                                     : response.getCancelReason());
                 }
                 apply(to, response);

@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "member",
         description = "Manages cluster membership.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MemberCommands.ListCommand.class,
             MemberCommands.Add.class,
@@ -55,7 +54,7 @@ final class MemberCommands extends CommandGroup {
                 return 0;
             }
             if (format().equals("json")) {
-                println(new GoJson(flags().hex).text(response));
+                println(GoJson.object(response, flags().hex));
                 return 0;
             }
             return printFormatted(

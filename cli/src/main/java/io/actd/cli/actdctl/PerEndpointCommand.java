@@ -6,7 +6,6 @@ import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberListRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The base class of commands that call each endpoint in turn. */
@@ -33,14 +32,5 @@ abstract class PerEndpointCommand extends ClientCommand {
                 .distinct()
                 .map(name -> new Server(name, new RpcClient(settings.withEndpoint(flags().url(name)))))
                 .toList();
-    }
-
-    /** Prints one line for {@code -w simple}, with the same cells as the table. */
-    final void cells(List<String> cells) {
-        println(String.join(", ", cells));
-    }
-
-    static String json(List<String> objects) {
-        return objects.stream().collect(Collectors.joining(",", "[", "]"));
     }
 }

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "quota",
         description = "Limits the keys and bytes under prefixes. Needs actd.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {QuotaCommands.SetCommand.class, QuotaCommands.ListCommand.class, QuotaCommands.Delete.class})
 final class QuotaCommands extends CommandGroup {
     private static int set(ClientCommand command, Quota.Builder quota, String done) {

@@ -49,21 +49,11 @@ final class RawArguments {
     }
 
     static ByteString bytes(String arg) {
-        if (arg.chars().noneMatch(c -> c > SURROGATE_BASE + 0x7f && c <= SURROGATE_BASE + 0xff))
-            return ByteString.copyFromUtf8(arg);
         var bytes = new ByteArrayOutputStream();
-        for (int i = 0; i < arg.length(); i++) {
-            char c = arg.charAt(i);
-            if (c > SURROGATE_BASE + 0x7f
-                    && c <= SURROGATE_BASE + 0xff
-                    && (i == 0 || !Character.isHighSurrogate(arg.charAt(i - 1)))) {
-                bytes.write(c - SURROGATE_BASE);
-            } else {
-                int end = Character.isHighSurrogate(c) ? i + 2 : i + 1;
-                bytes.writeBytes(arg.substring(i, end).getBytes(StandardCharsets.UTF_8));
-                i = end - 1;
-            }
-        }
+        arg.codePoints().forEach(c -> {
+            if (c > SURROGATE_BASE + 0x7f && c <= SURROGATE_BASE + 0xff) bytes.write(c - SURROGATE_BASE);
+            else bytes.writeBytes(Character.toString(c).getBytes(StandardCharsets.UTF_8));
+        });
         return ByteString.copyFrom(bytes.toByteArray());
     }
 }

@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "role",
         description = "Manages roles and their permissions.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RoleCommands.Add.class,
             RoleCommands.Delete.class,

@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "service",
         description = "Manages the instances of services, and their health checks.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ServiceCommands.Register.class,
             ServiceCommands.ListCommand.class,

@@ -29,9 +29,7 @@ final class Session implements AutoCloseable {
         this.client = client;
         var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         this.lease = client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
-        this.keepAliveThread = new Thread(() -> keepAlive(ttlSeconds), "lease");
-        keepAliveThread.setDaemon(true);
-        keepAliveThread.start();
+        this.keepAliveThread = Thread.ofPlatform().daemon().name("lease").start(() -> keepAlive(ttlSeconds));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
@@ -63,12 +61,8 @@ final class Session implements AutoCloseable {
     }
 
     /** Blocks until the lease is no longer kept alive. */
-    void awaitExpiry() {
-        try {
-            keepAliveThread.join();
-        } catch (InterruptedException e) {
-            throw CommandException.error("interrupted");
-        }
+    void awaitExpiry() throws InterruptedException {
+        keepAliveThread.join();
     }
 
     /** Records that the lock or the election was won, after which an interrupted process exits with status 0. */

@@ -24,7 +24,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "snapshot",
         description = "Saves snapshots. Use \"actdutl snapshot\" to inspect and restore them.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = SnapshotCommands.Save.class)
 final class SnapshotCommands extends CommandGroup {
     @Command(

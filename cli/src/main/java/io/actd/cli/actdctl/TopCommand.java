@@ -7,8 +7,6 @@ import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.PrefixUsage;
@@ -123,37 +121,24 @@ final class TopCommand extends ClientCommand {
 
     /** Counts all keys at one revision, and returns that revision. */
     private static long readAll(RpcClient client, Range range, PrefixStats prefixes) {
-        long revision = 0;
-        long limit = 20;
-        var from = range.key();
+        var request = range.get().setLimit(20);
         try (var progress = new ProgressBar("reading", 0)) {
             while (true) {
-                var page = client.call(
-                        KVGrpc.getRangeMethod(),
-                        RangeRequest.newBuilder()
-                                .setKey(from)
-                                .setRangeEnd(range.end())
-                                .setRevision(revision)
-                                .setLimit(limit)
-                                .build());
-                if (revision == 0) revision = page.getHeader().getRevision();
+                var page = client.call(KVGrpc.getRangeMethod(), request.build());
+                if (request.getRevision() == 0)
+                    request.setRevision(page.getHeader().getRevision());
                 page.getKvsList().forEach(prefixes::add);
-                if (!page.getMore()) return revision;
+                if (!page.getMore()) return request.getRevision();
                 long bytes = page.getSerializedSize();
                 progress.add(bytes);
-                from = page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
-                limit = Math.clamp(PAGE_BYTES * page.getKvsCount() / bytes, 1, MAX_PAGE_KEYS);
+                request.setKey(page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1])));
+                request.setLimit(Math.clamp(PAGE_BYTES * page.getKvsCount() / bytes, 1, MAX_PAGE_KEYS));
             }
         }
     }
 
     private void follow(RpcClient client, Range range, PrefixStats prefixes, long from, long everyNanos) {
-        var watch = WatchCreateRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
-                .setStartRevision(from + 1)
-                .setPrevKv(true)
-                .setFragment(true);
+        var watch = range.watch().setStartRevision(from + 1).setPrevKv(true);
         long revision = from;
         try (var stream = client.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
@@ -204,7 +189,7 @@ final class TopCommand extends ClientCommand {
                 Locale.ROOT,
                 "{\"revision\":%d,\"prefix\":%s,\"keys\":%d,\"bytes\":%d,%s\"writesPerSecond\":%.1f}",
                 revision,
-                GoJson.string(usage.getPrefix().toStringUtf8()),
+                GoJson.of(usage.getPrefix().toStringUtf8()),
                 usage.getKeys(),
                 usage.getLiveBytes(),
                 usage.getHistoryBytes() < 0 ? "" : "\"historyBytes\":" + usage.getHistoryBytes() + ",",

@@ -135,22 +135,16 @@ final class TxnCommand extends ClientCommand {
     static RequestOp operation(String line) {
         var args = GoText.splitArgs(line);
         var rest = args.subList(1, args.size()).toArray(String[]::new);
+        var op = RequestOp.newBuilder();
         try {
-            return switch (args.getFirst()) {
-                case "get" ->
-                    RequestOp.newBuilder()
-                            .setRequestRange(parse(new GetCommand(), rest).request())
-                            .build();
-                case "put" ->
-                    RequestOp.newBuilder()
-                            .setRequestPut(parse(new PutCommand(), rest).txnRequest())
-                            .build();
+            switch (args.getFirst()) {
+                case "get" -> op.setRequestRange(parse(new GetCommand(), rest).request());
+                case "put" -> op.setRequestPut(parse(new PutCommand(), rest).txnRequest());
                 case "del" ->
-                    RequestOp.newBuilder()
-                            .setRequestDeleteRange(parse(new DelCommand(), rest).request())
-                            .build();
+                    op.setRequestDeleteRange(parse(new DelCommand(), rest).request());
                 default -> throw new CommandException(BAD_INPUT, "invalid txn request: " + line);
-            };
+            }
+            return op.build();
         } catch (ParameterException e) {
             throw new CommandException(BAD_INPUT, "invalid txn request: " + line);
         }
@@ -169,11 +163,5 @@ final class TxnCommand extends ClientCommand {
             case RESPONSE_DELETE_RANGE -> withSharedOutput(new DelCommand()).print(result.getResponseDeleteRange());
             case RESPONSE_TXN, RESPONSE_NOT_SET -> println("\"Unknown\" : " + result);
         }
-    }
-
-    /** Lets another command print to the output of this command. */
-    private <V extends ClientCommand> V withSharedOutput(V command) {
-        command.spec = spec;
-        return command;
     }
 }

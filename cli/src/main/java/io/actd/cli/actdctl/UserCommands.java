@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "user",
         description = "Manages users.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             UserCommands.Add.class,
             UserCommands.Delete.class,
@@ -33,30 +32,33 @@ import picocli.CommandLine.Option;
             UserCommands.RevokeRole.class
         })
 final class UserCommands extends CommandGroup {
-    private static String readPassword(boolean interactive, String user) {
-        if (interactive) return PasswordPrompt.readNew(user);
-        try {
-            var line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            return line == null ? "" : line;
-        } catch (IOException e) {
-            throw CommandException.error("no password on standard input: " + e.getMessage());
-        }
-    }
-
-    @Command(name = "add", description = "Adds a user: add NAME[:PASSWORD]. Prompts for a missing password.")
-    static final class Add extends ClientCommand {
-        @Option(names = "--new-user-password", description = "password of the new user")
-        String newPassword = "";
-
-        @Option(names = "--no-password", description = "creates a user that authenticates only by certificate")
-        boolean noPassword;
-
+    /** A command that reads a new password. */
+    private abstract static class PasswordCommand extends ClientCommand {
         @Option(
                 names = "--interactive",
                 defaultValue = "true",
                 fallbackValue = "true",
                 description = "prompts for the password; =false reads it from standard input")
         boolean interactive = true;
+
+        final String readPassword(String user) {
+            if (interactive) return PasswordPrompt.readNew(user);
+            try {
+                var line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+                return line == null ? "" : line;
+            } catch (IOException e) {
+                throw CommandException.error("no password on standard input: " + e.getMessage());
+            }
+        }
+    }
+
+    @Command(name = "add", description = "Adds a user: add NAME[:PASSWORD]. Prompts for a missing password.")
+    static final class Add extends PasswordCommand {
+        @Option(names = "--new-user-password", description = "password of the new user")
+        String newPassword = "";
+
+        @Option(names = "--no-password", description = "creates a user that authenticates only by certificate")
+        boolean noPassword;
 
         @Override
         int run() {
@@ -74,7 +76,7 @@ final class UserCommands extends CommandGroup {
                 if (colon == 0) throw badArguments("empty user name is not allowed");
                 request.setName(name.substring(0, colon)).setPassword(name.substring(colon + 1));
             } else {
-                request.setName(name).setPassword(readPassword(interactive, name));
+                request.setName(name).setPassword(readPassword(name));
             }
             var response = call(AuthGrpc.getUserAddMethod(), request.build());
             return printHeaderOnly(response, response.getHeader(), "User " + request.getName() + " created");
@@ -137,21 +139,14 @@ final class UserCommands extends CommandGroup {
     }
 
     @Command(name = "passwd", description = "Changes the password of a user: passwd NAME.")
-    static final class Passwd extends ClientCommand {
-        @Option(
-                names = "--interactive",
-                defaultValue = "true",
-                fallbackValue = "true",
-                description = "prompts for the password; =false reads it from standard input")
-        boolean interactive = true;
+    static final class Passwd extends PasswordCommand {
 
         @Override
         int run() {
             requireArgs(1, 1, "user passwd command requires user name as its argument");
             var name = args.getFirst();
-            var request = AuthUserChangePasswordRequest.newBuilder()
-                    .setName(name)
-                    .setPassword(readPassword(interactive, name));
+            var request =
+                    AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(readPassword(name));
             var response = call(AuthGrpc.getUserChangePasswordMethod(), request.build());
             return printHeaderOnly(response, response.getHeader(), "Password updated");
         }

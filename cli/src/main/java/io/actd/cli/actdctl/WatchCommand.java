@@ -5,7 +5,7 @@ import io.actd.cli.common.CommandRunner;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
 import io.actd.cli.rpc.RpcStream;
-import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -19,8 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -59,7 +57,7 @@ final class WatchCommand extends ClientCommand {
     private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
 
     @Override
-    int run() {
+    int run() throws InterruptedException {
         requireFormat("simple", "json", "fields");
         if (!interactive) return watch(this);
         try (var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
@@ -99,7 +97,7 @@ final class WatchCommand extends ClientCommand {
     private void watchInBackground(WatchCommand options) {
         try {
             watch(options);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | InterruptedException e) {
             printError("Error: " + CommandRunner.reason(e));
         }
     }
@@ -119,14 +117,9 @@ final class WatchCommand extends ClientCommand {
         return Range.of(keys, options.prefix, false);
     }
 
-    private int watch(WatchCommand options) {
+    private int watch(WatchCommand options) throws InterruptedException {
         var range = range(options);
-        var create = WatchCreateRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
-                .setFragment(true)
-                .setPrevKv(options.prevKv)
-                .setProgressNotify(options.progressNotify);
+        var create = range.watch().setPrevKv(options.prevKv).setProgressNotify(options.progressNotify);
         var position = new WatchPosition(options.revision);
         boolean started = false;
         while (true) {
@@ -135,7 +128,7 @@ final class WatchCommand extends ClientCommand {
                 create.setStartRevision(position.resume());
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
                 open.add(stream);
-                for (var next = next(stream); next != null; next = next(stream)) {
+                for (var next = stream.next(Long.MAX_VALUE); next != null; next = stream.next(Long.MAX_VALUE)) {
                     if (next.getCanceled()) return onCanceled(next);
                     started = true;
                     var unseen = position.advance(next);
@@ -143,27 +136,13 @@ final class WatchCommand extends ClientCommand {
                 }
             } catch (RpcException e) {
                 if (e.code() != RpcException.UNAVAILABLE || !started) throw e;
-                sleepBeforeRetry();
+                Thread.sleep(RETRY_DELAY_MILLIS);
             }
         }
     }
 
-    private @Nullable WatchResponse next(RpcStream<WatchRequest, WatchResponse> stream) {
-        return stream.next(Long.MAX_VALUE);
-    }
-
-    private static void sleepBeforeRetry() {
-        try {
-            Thread.sleep(RETRY_DELAY_MILLIS);
-        } catch (InterruptedException e) {
-            throw CommandException.error("interrupted");
-        }
-    }
-
     private int onCanceled(WatchResponse last) {
-        var reason = last.getCompactRevision() > 0
-                ? "etcdserver: mvcc: required revision has been compacted"
-                : last.getCancelReason();
+        var reason = last.getCompactRevision() > 0 ? EtcdError.COMPACTED.text() : last.getCancelReason();
         printError("watch was canceled (" + reason + ")");
         throw new CommandException(CANCELED, "watch is canceled by the server");
     }
@@ -196,13 +175,14 @@ final class WatchCommand extends ClientCommand {
         printKeyValue(event.getKv(), false);
     }
 
-    private static String json(WatchResponse response) {
-        return "{\"Header\":" + GoJson.of(response.getHeader()) + ",\"Events\":"
-                + response.getEventsList().stream().map(GoJson::of).collect(Collectors.joining(",", "[", "]"))
-                + ",\"CompactRevision\":" + response.getCompactRevision() + ",\"Canceled\":" + response.getCanceled()
-                + ",\"Created\":" + response.getCreated() + ",\"CancelReason\":"
-                + GoJson.string(response.getCancelReason())
-                + "}";
+    private static GoJson json(WatchResponse response) {
+        return new GoJson()
+                .put("Header", response.getHeader())
+                .put("Events", response.getEventsList())
+                .put("CompactRevision", response.getCompactRevision())
+                .put("Canceled", response.getCanceled())
+                .put("Created", response.getCreated())
+                .put("CancelReason", response.getCancelReason());
     }
 
     private void execute(Event event, WatchResponse response) {

@@ -6,8 +6,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code man}: all commands and flags of the tool as a page for {@code man(1)}. */
@@ -55,27 +53,18 @@ public final class ManCommand implements Runnable {
 
     private static void options(StringBuilder page, CommandSpec command) {
         for (var parameter : command.positionalParameters()) {
-            if (!parameter.hidden()) describe(page, parameter);
+            if (!parameter.hidden()) describe(page, parameter.paramLabel(), parameter.description());
         }
         for (var option : command.options()) {
             boolean known = option.inherited() || option.description().length == 0 || option.description()[0].isEmpty();
-            if (!known) describe(page, option);
+            var value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
+            if (!known) describe(page, String.join(", ", option.names()) + value, option.description());
         }
     }
 
-    private static void describe(StringBuilder page, PositionalParamSpec parameter) {
-        describe(page, parameter.paramLabel(), parameter.description(), "");
-    }
-
-    private static void describe(StringBuilder page, OptionSpec option) {
-        var names = String.join(", ", option.names());
-        var value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-        describe(page, names + value, option.description(), String.valueOf(option.defaultValueString()));
-    }
-
-    private static void describe(StringBuilder page, String name, String[] description, String defaultValue) {
+    private static void describe(StringBuilder page, String name, String[] description) {
         page.append(".TP\n.B ").append(text(name));
-        for (var each : description) page.append(text(each.replace("${DEFAULT-VALUE}", defaultValue)));
+        for (var each : description) page.append(text(each));
     }
 
     private static void paragraphs(StringBuilder page, List<String> paragraphs) {
