@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 public final class AsyncStore {
     private final Settings settings;
-    private final RpcClient rpc;
+    private final StoreCalls rpc;
     private final TimeTravelCalls timeTravel;
     private final WatchMultiplexer watches;
     private final ScheduledExecutorService timer;
@@ -24,7 +24,7 @@ public final class AsyncStore {
 
     AsyncStore(
             Settings settings,
-            RpcClient rpc,
+            StoreCalls rpc,
             TimeTravelCalls timeTravel,
             WatchMultiplexer watches,
             ScheduledExecutorService timer,

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -200,10 +199,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         } else {
             token.whenComplete((text, failure) -> {
                 if (failure == null) startAttempt(endpoint, text);
-                else
-                    onLoginFailed(
-                            endpoint,
-                            failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure);
+                else onLoginFailed(endpoint, Store.unwrap(failure));
             });
         }
     }

@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.RpcClient.GrantedLease;
+import io.actd.client.StoreCalls.GrantedLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +54,7 @@ public final class Session implements AutoCloseable {
 
     static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
-    private final RpcClient rpc;
+    private final StoreCalls rpc;
     private final ScheduledExecutorService timer;
     private final SerialExecutor callbacks;
     private final long lease;
@@ -65,7 +65,11 @@ public final class Session implements AutoCloseable {
     private volatile State state = State.ACTIVE;
 
     private Session(
-            RpcClient rpc, ScheduledExecutorService timer, Executor executor, GrantedLease granted, Validity validity) {
+            StoreCalls rpc,
+            ScheduledExecutorService timer,
+            Executor executor,
+            GrantedLease granted,
+            Validity validity) {
         this.rpc = rpc;
         this.timer = timer;
         this.callbacks = new SerialExecutor(executor, () -> {});
@@ -75,7 +79,7 @@ public final class Session implements AutoCloseable {
     }
 
     static CompletableFuture<Session> open(
-            RpcClient rpc, ScheduledExecutorService timer, Executor executor, Duration ttl) {
+            StoreCalls rpc, ScheduledExecutorService timer, Executor executor, Duration ttl) {
         var begin = Validity.startingNow();
         return rpc.grant(Math.max(1, ttl.toSeconds())).thenApply(granted -> {
             var session = new Session(rpc, timer, executor, granted, begin.withTtl(granted.ttlSeconds()));

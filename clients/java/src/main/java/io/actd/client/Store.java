@@ -33,7 +33,7 @@ public final class Store implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final Executor executor = Thread.ofVirtual().name("actd-client-", 0)::start;
     private final ActiveCalls calls;
-    private final RpcClient rpc;
+    private final StoreCalls rpc;
     private final TimeTravelCalls timeTravel;
     private final WatchMultiplexer watches;
     private final AsyncStore async;
@@ -47,7 +47,7 @@ public final class Store implements AutoCloseable {
         scheduled.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.timer = scheduled;
         this.calls = new ActiveCalls(settings, endpoints, timer);
-        this.rpc = new RpcClient(calls);
+        this.rpc = new StoreCalls(calls);
         this.timeTravel = new TimeTravelCalls(calls);
         this.watches = new WatchMultiplexer(calls, rpc, timer, executor);
         this.async = new AsyncStore(settings, rpc, timeTravel, watches, timer, executor);

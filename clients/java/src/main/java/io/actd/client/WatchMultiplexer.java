@@ -37,7 +37,7 @@ final class WatchMultiplexer {
     private static final long ALL_WATCHES = -1;
 
     private final ActiveCalls calls;
-    private final RpcClient rpc;
+    private final StoreCalls rpc;
     private final ScheduledExecutorService timer;
     private final Executor executor;
 
@@ -57,7 +57,7 @@ final class WatchMultiplexer {
     private int failures;
     private boolean closed;
 
-    WatchMultiplexer(ActiveCalls calls, RpcClient rpc, ScheduledExecutorService timer, Executor executor) {
+    WatchMultiplexer(ActiveCalls calls, StoreCalls rpc, ScheduledExecutorService timer, Executor executor) {
         this.calls = calls;
         this.rpc = rpc;
         this.timer = timer;

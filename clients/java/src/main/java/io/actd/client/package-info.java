@@ -4,8 +4,8 @@
  * {@code io.actd.client.recipes}.
  *
  * <pre>{@code
- * Store, AsyncStore ─▶ RpcClient ─▶ Call ─▶ Endpoint          one request, retried across the endpoints
- *        │                           └─ AuthToken             logs in, and again when the token expires
+ * Store, AsyncStore ─▶ StoreCalls ─▶ Call ─▶ Endpoint         one request, retried across the endpoints
+ *        │                            └─ AuthToken            logs in, and again when the token expires
  *        ├─▶ WatchMultiplexer ─▶ WatchState ─▶ WatchListener  all watches share one stream, which is reopened
  *        └─▶ Session                                          a lease that is kept alive
  * }</pre>

@@ -3,12 +3,12 @@ package io.actd.junit5;
 import io.actd.client.AccessDeniedException;
 import io.actd.client.Settings;
 import io.actd.client.Store;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -32,25 +32,10 @@ public final class ActdMember {
     ActdMember(ServerLauncher launcher, String name, String peerUrl, String cluster, Path dir) throws IOException {
         this.launcher = launcher;
         this.clients = new TcpProxy("http://127.0.0.1:1");
-        this.flags = new HashMap<>(Map.of(
-                "name",
-                name,
-                "data-dir",
-                dir.resolve(name).toString(),
-                "listen-client-urls",
-                "http://127.0.0.1:0",
-                "advertise-client-urls",
-                clients.url(),
-                "listen-peer-urls",
-                peerUrl,
-                "initial-advertise-peer-urls",
-                peerUrl,
-                "initial-cluster",
-                cluster,
-                "heartbeat-interval",
-                "50",
-                "election-timeout",
-                "500"));
+        this.flags = MemberFlags.of(name, dir.resolve(name), clients.url(), peerUrl, cluster);
+        flags.put("listen-client-urls", "http://127.0.0.1:0");
+        flags.put("heartbeat-interval", "50");
+        flags.put("election-timeout", "500");
     }
 
     /** The URL for clients, which stays the same after a restart. */

@@ -2,6 +2,7 @@ package io.actd.client.recipes;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
@@ -79,16 +80,8 @@ public final class EphemeralKey implements AutoCloseable {
     public void close() {
         closed.countDown();
         thread.interrupt();
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
         var last = session;
         if (last != null) last.close();
-        if (interrupted) Thread.currentThread().interrupt();
     }
 }

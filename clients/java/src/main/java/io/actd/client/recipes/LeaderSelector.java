@@ -1,5 +1,6 @@
 package io.actd.client.recipes;
 
+import static com.google.common.util.concurrent.Uninterruptibles.joinUninterruptibly;
 import static java.util.Objects.requireNonNull;
 
 import io.actd.client.KeyValue;
@@ -129,18 +130,6 @@ public final class LeaderSelector implements AutoCloseable {
         closed = true;
         thread.interrupt();
         if (Thread.currentThread() != leader) joinUninterruptibly(thread);
-    }
-
-    private static void joinUninterruptibly(Thread thread) {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) Thread.currentThread().interrupt();
     }
 
     /** Like {@link #close}, without blocking the caller. */

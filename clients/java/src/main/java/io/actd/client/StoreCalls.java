@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The KV and Lease RPCs as futures, which complete on a network thread. */
-final class RpcClient {
+final class StoreCalls {
     private static final int PAGE_SIZE = 1_000;
 
     private final ActiveCalls calls;
@@ -32,7 +32,7 @@ final class RpcClient {
     /** The sessions that are not lost. Closing the client marks them as lost, which notifies their listeners. */
     final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
-    RpcClient(ActiveCalls calls) {
+    StoreCalls(ActiveCalls calls) {
         this.calls = calls;
         this.puts = new PutCalls(calls);
     }
@@ -114,8 +114,8 @@ final class RpcClient {
             case Op.Put put -> false;
             case Op.Delete delete -> false;
             case Op.Txn txn ->
-                txn.then().stream().allMatch(RpcClient::isReadOnly)
-                        && txn.otherwise().stream().allMatch(RpcClient::isReadOnly);
+                txn.then().stream().allMatch(StoreCalls::isReadOnly)
+                        && txn.otherwise().stream().allMatch(StoreCalls::isReadOnly);
         };
     }
 
