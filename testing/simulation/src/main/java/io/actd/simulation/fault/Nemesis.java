@@ -163,46 +163,40 @@ public final class Nemesis {
         if (finished || host == null) return;
         stability.recordDisturbance();
         queue.trace().event(queue.now(), "!", fault + " at " + host.name());
-        boolean effect =
-                switch (fault.kind()) {
-                    case KILL -> host.stop(ExitCause.KILLED);
-                    case POWER_LOSS -> host.stop(ExitCause.POWER_LOST);
-                    case POWER_LOSS_OF_ALL -> powerOffAll();
-                    case CRASH_AT_FAILPOINT -> crashAt(host, fault);
-                    case CRASH_IN_FIRST_START -> crashInFirstStart(host, fault);
-                    case OFF -> switchOff(host, fault);
-                    case DROP_CLIENT_CALLS -> dropCalls(host, fault);
-                    case PAUSE -> pause(host, fault);
-                    case SLOW_DISK -> slowDisk(host, fault);
-                    case DISK_ERRORS -> failDisk(host, fault);
-                    case DISK_FULL -> fillDisk(host, fault);
-                    case FLIPPED_BIT -> countsLater(() -> flipBit(host, fault));
-                    case DISK_LOST -> countsLater(() -> lostDisks.lose(host, () -> count(fault)));
-                    case DISKS_MISSING -> loseDisksTemporarily(host, fault);
-                    case DISK_CLONED -> cloneDisk(host, fault);
-                    case DISK_ROLLBACK -> countsLater(() -> rollBackLater(host, fault));
-                    case CLOCK_JUMP -> jumpClock(host, fault.argument());
-                    case CLOCK_DRIFT -> driftClock(host, fault.argument());
-                    case ISOLATE, ISOLATE_INBOUND, ISOLATE_OUTBOUND, DISCONNECT_PAIR, SPLIT, SPLIT_ONE_WAY, RING ->
-                        partition(fault, host);
-                    case LOSSY ->
-                        degradeNetwork(fault, host, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
-                    case SLOW_NET ->
-                        degradeNetwork(
-                                fault, host, new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
-                    case MOVE_LEADER -> moveLeader(host, fault);
-                    case MEMBER_LEAVES -> countsLater(() -> changes.leave(host, () -> count(fault)));
-                    case MEMBER_JOINS -> countsLater(() -> changes.join(fault.argument() % 2 == 0, () -> count(fault)));
-                    case MEMBER_REPLACED ->
-                        countsLater(() -> changes.replace(host, fault.argument() % 2 == 0, () -> count(fault)));
-                };
-        if (effect) count(fault);
+        switch (fault.kind()) {
+            case KILL -> countIf(host.stop(ExitCause.KILLED), fault);
+            case POWER_LOSS -> countIf(host.stop(ExitCause.POWER_LOST), fault);
+            case POWER_LOSS_OF_ALL -> countIf(powerOffAll(), fault);
+            case CRASH_AT_FAILPOINT -> crashAt(host, fault);
+            case CRASH_IN_FIRST_START -> crashInFirstStart(host, fault);
+            case OFF -> countIf(switchOff(host, fault), fault);
+            case DROP_CLIENT_CALLS -> dropCalls(host, fault);
+            case PAUSE -> pause(host, fault);
+            case SLOW_DISK -> slowDisk(host, fault);
+            case DISK_ERRORS -> failDisk(host, fault);
+            case DISK_FULL -> fillDisk(host, fault);
+            case FLIPPED_BIT -> flipBit(host, fault);
+            case DISK_LOST -> lostDisks.lose(host, () -> count(fault));
+            case DISKS_MISSING -> countIf(loseDisksTemporarily(host, fault), fault);
+            case DISK_CLONED -> countIf(cloneDisk(host, fault), fault);
+            case DISK_ROLLBACK -> rollBackLater(host, fault);
+            case CLOCK_JUMP -> countIf(jumpClock(host, fault.argument()), fault);
+            case CLOCK_DRIFT -> countIf(driftClock(host, fault.argument()), fault);
+            case ISOLATE, ISOLATE_INBOUND, ISOLATE_OUTBOUND, DISCONNECT_PAIR, SPLIT, SPLIT_ONE_WAY, RING ->
+                partition(fault, host);
+            case LOSSY -> degradeNetwork(fault, host, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
+            case SLOW_NET ->
+                degradeNetwork(fault, host, new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
+            case MOVE_LEADER -> moveLeader(host, fault);
+            case MEMBER_LEAVES -> changes.leave(host, () -> count(fault));
+            case MEMBER_JOINS -> changes.join(fault.argument() % 2 == 0, () -> count(fault));
+            case MEMBER_REPLACED -> changes.replace(host, fault.argument() % 2 == 0, () -> count(fault));
+        }
     }
 
-    /** Starts a fault that counts itself later, once it has taken effect. */
-    private static boolean countsLater(Runnable begin) {
-        begin.run();
-        return false;
+    /** Counts a fault whose effect is known at once. The others count themselves later. */
+    private void countIf(boolean effective, Fault fault) {
+        if (effective) count(fault);
     }
 
     private void count(Fault fault) {
@@ -241,13 +235,12 @@ public final class Nemesis {
      * Heals the fault after its duration. It counts only if {@code evidence} has grown by then, which shows that it
      * took effect.
      */
-    private boolean undoAfter(Fault fault, LongSupplier evidence, Runnable undo) {
+    private void undoAfter(Fault fault, LongSupplier evidence, Runnable undo) {
         long before = evidence.getAsLong();
         undoAfter(fault, () -> {
             if (evidence.getAsLong() > before) count(fault);
             undo.run();
         });
-        return false;
     }
 
     /** Cuts the power of all hosts; counts if at least one has lost data. */
@@ -281,20 +274,18 @@ public final class Nemesis {
      * Counts when the process has crashed there. The repair failpoints need a torn WAL, which only a power loss during
      * a write leaves.
      */
-    private boolean crashAt(Host host, Fault fault) {
+    private void crashAt(Host host, Fault fault) {
         int number = fault.argument();
         var cause = number % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         var failpoint = FAILPOINTS.get(number / 2 % FAILPOINTS.size());
         if (failpoint.contains("-repair-")) tearWrites(host, fault, TORN_WRITE_ATTEMPTS);
         crashAt(host, failpoint, cause, fault);
-        return false;
     }
 
     /** Counts when the process has crashed at that operation. */
-    private boolean crashInFirstStart(Host host, Fault fault) {
+    private void crashInFirstStart(Host host, Fault fault) {
         var cause = fault.argument() % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         host.crashes().atDiskOperation(fault.argument(), cause, () -> count(fault));
-        return false;
     }
 
     /** Causes several power losses during writes, because not every one leaves a torn WAL. */
@@ -313,11 +304,11 @@ public final class Nemesis {
         });
     }
 
-    private boolean pause(Host host, Fault fault) {
+    private void pause(Host host, Fault fault) {
         var paused = host.process();
-        if (paused == null || paused.isPaused()) return false;
+        if (paused == null || paused.isPaused()) return;
         paused.pause();
-        return undoAfter(fault, paused::parkedTasks, paused::resume);
+        undoAfter(fault, paused::parkedTasks, paused::resume);
     }
 
     private boolean switchOff(Host host, Fault fault) {
@@ -330,27 +321,27 @@ public final class Nemesis {
         return wasRunning;
     }
 
-    private boolean dropCalls(Host host, Fault fault) {
+    private void dropCalls(Host host, Fault fault) {
         host.clientPort().setDropping(true);
-        return undoAfter(
+        undoAfter(
                 fault, host.clientPort()::droppedCalls, () -> host.clientPort().setDropping(false));
     }
 
-    private boolean slowDisk(Host host, Fault fault) {
+    private void slowDisk(Host host, Fault fault) {
         var undo = host.disk().slowBy(fault.argument() * 1_000_000L);
-        return undoAfter(fault, host.disk()::slowSyncs, undo);
+        undoAfter(fault, host.disk()::slowSyncs, undo);
     }
 
     /** Counts when the member has exited because of it. */
-    private boolean failDisk(Host host, Fault fault) {
+    private void failDisk(Host host, Fault fault) {
         var undo = host.disk().fail(fault.argument());
-        return undoAfter(fault, host::diskErrorExits, undo);
+        undoAfter(fault, host::diskErrorExits, undo);
     }
 
     /** Counts if a write failed for lack of space. */
-    private boolean fillDisk(Host host, Fault fault) {
+    private void fillDisk(Host host, Fault fault) {
         var undo = host.disk().fill(fault.argument());
-        return undoAfter(fault, host.disk()::noSpaceErrors, undo);
+        undoAfter(fault, host.disk()::noSpaceErrors, undo);
     }
 
     /** Counts when the member has failed to start. */
@@ -370,7 +361,7 @@ public final class Nemesis {
         return host.stop(ExitCause.KILLED);
     }
 
-    private boolean partition(Fault fault, Host host) {
+    private void partition(Fault fault, Host host) {
         var all = hosts.stream().map(Host::memberId).toList();
         var serving =
                 hosts.stream().filter(Host::isInService).map(Host::memberId).toList();
@@ -378,25 +369,24 @@ public final class Nemesis {
         links.forEach(network::disconnect);
         LongSupplier lost =
                 () -> links.stream().mapToLong(network::droppedByPartition).sum();
-        return undoAfter(fault, lost, () -> links.forEach(network::reconnect));
+        undoAfter(fault, lost, () -> links.forEach(network::reconnect));
     }
 
-    private boolean degradeNetwork(Fault fault, Host affected, NetworkFaults faults) {
+    private void degradeNetwork(Fault fault, Host affected, NetworkFaults faults) {
         var window = network.addFaults(faults, AffectedLinks.of(fault).links(affected, hosts));
-        return undoAfter(fault, window::hits, () -> network.removeFaults(window));
+        undoAfter(fault, window::hits, () -> network.removeFaults(window));
     }
 
     /** Counts when the transfer has succeeded. */
-    private boolean moveLeader(Host to, Fault fault) {
+    private void moveLeader(Host to, Fault fault) {
         var leader = leader();
         var api = leader == null ? null : leader.api();
         var serving = leader == null ? null : leader.process();
-        if (api == null || serving == null || leader == to) return false;
+        if (api == null || serving == null || leader == to) return;
         serving.submit(
                 "api",
                 () -> api.transferLeadership(to.memberId(), outcome -> {
                     if (outcome instanceof Outcome.Success) count(fault);
                 }));
-        return false;
     }
 }

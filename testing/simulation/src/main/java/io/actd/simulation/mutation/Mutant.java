@@ -58,12 +58,8 @@ record Mutant(
     }
 
     private static Mutant read(Path patch) {
-        try {
-            var fileName = patch.getFileName().toString();
-            return parse(fileName.substring(0, fileName.length() - SUFFIX.length()), Files.readAllLines(patch));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var name = patch.getFileName().toString().replace(SUFFIX, "");
+        return parse(name, source(patch).lines().toList());
     }
 
     static Mutant parse(String name, List<String> lines) {

@@ -1,16 +1,15 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
-import static io.actd.simulation.scenario.PlanBuilder.LEADER;
-import static io.actd.simulation.scenario.PlanBuilder.RANDOM_HOST;
+import static io.actd.simulation.scenario.Scenario.ALL_LINKS;
+import static io.actd.simulation.scenario.Scenario.LEADER;
+import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
 import static io.actd.simulation.scenario.Scenario.Requirement.event;
 import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.PlanBuilder.Step;
-import java.util.List;
+import io.actd.simulation.scenario.Scenario.Step;
 
 /** Scenarios in which members join, leave or lose their disks (track record, series M). */
 final class MemberScenarios {
@@ -20,112 +19,82 @@ final class MemberScenarios {
 
     private MemberScenarios() {}
 
-    static List<Scenario> all() {
-        return List.of(
-                Scenario.of(
-                        "M3",
-                        "a learner joins while one of three members is isolated",
-                        3,
-                        builder -> builder.spares(1)
-                                .rounds(
-                                        15_000,
-                                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 8_000),
-                                        new Step(1_000, Kind.MEMBER_JOINS, RANDOM_HOST, 0, AS_LEARNER),
-                                        new Step(12_000, Kind.MEMBER_LEAVES, RANDOM_HOST)),
-                        fault(Kind.MEMBER_JOINS),
-                        fault(Kind.ISOLATE)),
-                Scenario.of(
-                        "M4",
-                        "messages for a removed member reach its replacement",
-                        3,
-                        builder -> builder.rounds(
-                                8_000,
-                                new Step(0, Kind.SLOW_NET, ALL_LINKS, 6_000, 800),
-                                new Step(500, Kind.MEMBER_REPLACED, RANDOM_HOST, 0, AS_VOTER)),
-                        fault(Kind.MEMBER_REPLACED),
-                        fault(Kind.SLOW_NET)),
-                Scenario.of(
-                        "M5",
-                        "members are replaced, with restarts and snapshots in between",
-                        3,
-                        builder -> builder.shortLog()
-                                .rounds(
-                                        8_000,
-                                        new Step(0, Kind.MEMBER_REPLACED, RANDOM_HOST, 0, AS_LEARNER),
-                                        new Step(6_000, Kind.KILL, RANDOM_HOST))
-                                .rounds(6_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST)),
-                        fault(Kind.MEMBER_REPLACED),
-                        event(CoverageEvent.SNAPSHOT_INSTALLED)),
-                Scenario.of(
-                        "M10",
-                        "a single member grows to three through learners",
-                        1,
-                        builder -> builder.spares(2)
-                                .durationSeconds(40)
-                                .rounds(10_000, new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_LEARNER)),
-                        fault(Kind.MEMBER_JOINS)),
-                Scenario.of(
-                        "removed-leader",
-                        "the leader of a small cluster is removed while leases expire",
-                        1,
-                        builder -> builder.spares(1)
-                                .leases(10)
-                                .rounds(
-                                        5_000,
-                                        new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_VOTER),
-                                        new Step(2_500, Kind.MEMBER_LEAVES, LEADER)),
-                        fault(Kind.MEMBER_JOINS),
-                        fault(Kind.MEMBER_LEAVES)),
-                Scenario.of(
+    static void addTo(Scenarios all) {
+        all.add("M3", "a learner joins while one of three members is isolated")
+                .spares(1)
+                .rounds(
+                        15_000,
+                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 8_000),
+                        new Step(1_000, Kind.MEMBER_JOINS, RANDOM_HOST, 0, AS_LEARNER),
+                        new Step(12_000, Kind.MEMBER_LEAVES, RANDOM_HOST))
+                .requires(fault(Kind.MEMBER_JOINS), fault(Kind.ISOLATE));
+        all.add("M4", "messages for a removed member reach its replacement")
+                .rounds(
+                        8_000,
+                        new Step(0, Kind.SLOW_NET, ALL_LINKS, 6_000, 800),
+                        new Step(500, Kind.MEMBER_REPLACED, RANDOM_HOST, 0, AS_VOTER))
+                .requires(fault(Kind.MEMBER_REPLACED), fault(Kind.SLOW_NET));
+        all.add("M5", "members are replaced, with restarts and snapshots in between")
+                .shortLog()
+                .rounds(
+                        8_000,
+                        new Step(0, Kind.MEMBER_REPLACED, RANDOM_HOST, 0, AS_LEARNER),
+                        new Step(6_000, Kind.KILL, RANDOM_HOST))
+                .rounds(6_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST))
+                .requires(fault(Kind.MEMBER_REPLACED), event(CoverageEvent.SNAPSHOT_INSTALLED));
+        all.add("M10", "a single member grows to three through learners")
+                .members(1)
+                .spares(2)
+                .durationSeconds(40)
+                .rounds(10_000, new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_LEARNER))
+                .requires(fault(Kind.MEMBER_JOINS));
+        all.add("removed-leader", "the leader of a small cluster is removed while leases expire")
+                .members(1)
+                .spares(1)
+                .leases(10)
+                .rounds(
+                        5_000,
+                        new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_VOTER),
+                        new Step(2_500, Kind.MEMBER_LEAVES, LEADER))
+                .requires(fault(Kind.MEMBER_JOINS), fault(Kind.MEMBER_LEAVES));
+        all.add(
                         "last-voter",
-                        "one of two voters is removed, and the other loses power before it has written anything else",
-                        1,
-                        builder -> builder.spares(1)
-                                .clients(1, Mix.MIXED, 2_000)
-                                .leases(0)
-                                .compactsEvery(NEVER)
-                                .rounds(
-                                        8_000,
-                                        new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_VOTER),
-                                        new Step(4_000, Kind.MEMBER_LEAVES, 1),
-                                        new Step(4_300, Kind.POWER_LOSS, 0),
-                                        new Step(4_700, Kind.POWER_LOSS, 0)),
-                        fault(Kind.MEMBER_LEAVES)),
-                Scenario.of(
-                        "lost-disk",
-                        "a disk is lost, and the process restarted; meanwhile peers are killed and isolated",
-                        3,
-                        builder -> builder.shortLog()
-                                .durationSeconds(80)
-                                .rounds(9_000, new Step(0, Kind.DISK_LOST, RANDOM_HOST))
-                                .rounds(5_000, new Step(0, Kind.KILL, RANDOM_HOST))
-                                .rounds(8_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 1_500)),
-                        fault(Kind.DISK_LOST)),
-                Scenario.of(
-                        "missing-disks",
-                        "a majority of the disks is temporarily replaced by empty ones",
-                        3,
-                        builder -> builder.shortLog()
-                                .durationSeconds(80)
-                                .rounds(9_000, new Step(0, Kind.DISKS_MISSING, RANDOM_HOST, 3_000))
-                                .rounds(20_000, new Step(0, Kind.DISK_LOST, RANDOM_HOST))
-                                .rounds(7_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST)),
-                        fault(Kind.DISKS_MISSING)),
-                Scenario.of(
-                        "disk-copied",
-                        "a second process runs with a copy of a member's disk, during repeated elections",
-                        3,
-                        builder -> builder.shortLog()
-                                .durationSeconds(80)
-                                .rounds(9_000, new Step(0, Kind.DISK_CLONED, RANDOM_HOST, 8_000))
-                                .rounds(5_000, new Step(0, Kind.KILL, RANDOM_HOST)),
-                        fault(Kind.DISK_CLONED)),
-                Scenario.of(
-                        "disk-put-back",
-                        "the disk of a follower is rolled back to an earlier state",
-                        3,
-                        builder -> builder.durationSeconds(80)
-                                .rounds(9_000, new Step(0, Kind.DISK_ROLLBACK, RANDOM_HOST, 3_000)),
-                        fault(Kind.DISK_ROLLBACK)));
+                        "one of two voters is removed, and the other loses power before it has written anything else")
+                .members(1)
+                .spares(1)
+                .clients(1, Mix.MIXED, 2_000)
+                .leases(0)
+                .compactsEvery(NEVER)
+                .rounds(
+                        8_000,
+                        new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_VOTER),
+                        new Step(4_000, Kind.MEMBER_LEAVES, 1),
+                        new Step(4_300, Kind.POWER_LOSS, 0),
+                        new Step(4_700, Kind.POWER_LOSS, 0))
+                .requires(fault(Kind.MEMBER_LEAVES));
+        all.add("lost-disk", "a disk is lost, and the process restarted; meanwhile peers are killed and isolated")
+                .shortLog()
+                .durationSeconds(80)
+                .rounds(9_000, new Step(0, Kind.DISK_LOST, RANDOM_HOST))
+                .rounds(5_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                .rounds(8_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 1_500))
+                .requires(fault(Kind.DISK_LOST));
+        all.add("missing-disks", "a majority of the disks is temporarily replaced by empty ones")
+                .shortLog()
+                .durationSeconds(80)
+                .rounds(9_000, new Step(0, Kind.DISKS_MISSING, RANDOM_HOST, 3_000))
+                .rounds(20_000, new Step(0, Kind.DISK_LOST, RANDOM_HOST))
+                .rounds(7_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST))
+                .requires(fault(Kind.DISKS_MISSING));
+        all.add("disk-copied", "a second process runs with a copy of a member's disk, during repeated elections")
+                .shortLog()
+                .durationSeconds(80)
+                .rounds(9_000, new Step(0, Kind.DISK_CLONED, RANDOM_HOST, 8_000))
+                .rounds(5_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                .requires(fault(Kind.DISK_CLONED));
+        all.add("disk-put-back", "the disk of a follower is rolled back to an earlier state")
+                .durationSeconds(80)
+                .rounds(9_000, new Step(0, Kind.DISK_ROLLBACK, RANDOM_HOST, 3_000))
+                .requires(fault(Kind.DISK_ROLLBACK));
     }
 }

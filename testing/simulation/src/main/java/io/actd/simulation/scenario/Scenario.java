@@ -1,32 +1,67 @@
 package io.actd.simulation.scenario;
 
+import io.actd.simulation.InjectedBug;
 import io.actd.simulation.Plan;
 import io.actd.simulation.check.CoverageEvent;
+import io.actd.simulation.client.Workload;
 import io.actd.simulation.fault.Fault;
+import io.actd.simulation.fault.Fault.Kind;
+import io.actd.simulation.fault.Nemesis;
 import io.actd.simulation.runner.RunSummary;
-import java.util.Arrays;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * A situation that is simulated with many seeds.
- *
- * @param name its name in the track record
- * @param description describes the situation
- * @param members the initial cluster size
- * @param setup configures clients and faults
- * @param requirements the events that must occur; otherwise the scenario did not reach its situation
+ * A situation that is simulated with many seeds, which vary all times. The default is 40 seconds with three members, three
+ * busy KV clients, two lease clients, three watch streams and no faults.
  */
-public record Scenario(
-        String name, String description, int members, Consumer<PlanBuilder> setup, List<Requirement> requirements) {
+public final class Scenario {
+    /** The target of a step whose network fault affects all links. */
+    static final int ALL_LINKS = 0;
+
+    /** The target of a step: the leader at that time. */
+    static final int LEADER = Fault.LEADER;
+
+    /** The target of a step: a random host, the same in all steps of a round. */
+    static final int RANDOM_HOST = -2;
+
+    /** The target of a step: the first and the second host after {@link #RANDOM_HOST}. */
+    static final int NEXT_HOST = -3;
+
+    static final int SECOND_NEXT_HOST = -4;
+
+    private static final long MILLI = 1_000_000;
+    private static final Duration UNTIL_HEALED = Duration.ofHours(1);
+
+    /**
+     * One fault of a round.
+     *
+     * @param atMillis the time after the start of the round
+     * @param host the index of the target host, or one of the constants above
+     * @param durationMillis how long the fault lasts
+     * @param argument as {@link Fault#argument}
+     */
+    record Step(int atMillis, Kind kind, int host, int durationMillis, int argument) {
+        Step(int atMillis, Kind kind, int host) {
+            this(atMillis, kind, host, 0, 0);
+        }
+
+        Step(int atMillis, Kind kind, int host, int durationMillis) {
+            this(atMillis, kind, host, durationMillis, 0);
+        }
+    }
+
     /**
      * An event that must occur.
      *
      * @param description its name
      * @param times counts how often it occurred
      */
-    public record Requirement(String description, ToLongFunction<RunSummary> times) {
+    record Requirement(String description, ToLongFunction<RunSummary> times) {
         static Requirement fault(Fault.Kind kind) {
             return new Requirement(kind.name(), summary -> summary.faults(kind));
         }
@@ -41,19 +76,161 @@ public record Scenario(
         }
     }
 
-    public Scenario {
-        requirements = List.copyOf(requirements);
+    private record Rounds(int everyMillis, List<Step> steps) {}
+
+    /** Its name in the track record. */
+    final String name;
+
+    final String description;
+    final List<Requirement> requirements = new ArrayList<>();
+
+    private final List<Rounds> rounds = new ArrayList<>();
+    private final List<Fault> minority = new ArrayList<>();
+    private int members = 3;
+    private int spares;
+    private int seconds = 40;
+    private int kvClients = 3;
+    private Workload.Mix mix = Workload.Mix.MIXED;
+    private int leases = 2;
+    private int watches = 3;
+    private int thinkMillis = 30;
+    private int pauseMillis = 1_000;
+    private int compactEveryMillis = 4_000;
+    private int schedulingDelayMillis;
+    private long snapshotCount = 10_000;
+    private long catchupEntries = 5_000;
+
+    Scenario(String name, String description) {
+        this.name = name;
+        this.description = description;
     }
 
-    static Scenario of(
-            String name, String description, int members, Consumer<PlanBuilder> setup, Requirement... requirements) {
-        return new Scenario(name, description, members, setup, Arrays.asList(requirements));
+    /** Sets the events that must occur; otherwise the scenario did not reach its situation. */
+    void requires(Requirement... events) {
+        requirements.addAll(List.of(events));
+    }
+
+    Scenario members(int count) {
+        members = count;
+        return this;
+    }
+
+    Scenario spares(int count) {
+        spares = count;
+        return this;
+    }
+
+    Scenario durationSeconds(int duration) {
+        seconds = duration;
+        return this;
+    }
+
+    /** Sets the number of KV clients, their requests, and the maximum time between two requests. */
+    Scenario clients(int count, Workload.Mix requestMix, int maxThinkMillis) {
+        kvClients = count;
+        mix = requestMix;
+        thinkMillis = maxThinkMillis;
+        return this;
+    }
+
+    /** Sets the maximum pause of KV clients after a burst of at most twenty requests. */
+    Scenario pauses(int millis) {
+        pauseMillis = millis;
+        return this;
+    }
+
+    Scenario leases(int count) {
+        leases = count;
+        return this;
+    }
+
+    Scenario watches(int count) {
+        watches = count;
+        return this;
+    }
+
+    Scenario compactsEvery(int millis) {
+        compactEveryMillis = millis;
+        return this;
+    }
+
+    /** Sets the maximum scheduling delay of threads, which slows down history reads and responses. */
+    Scenario schedulingDelay(int millis) {
+        schedulingDelayMillis = millis;
+        return this;
+    }
+
+    /** Keeps so few log entries that a briefly disconnected member needs a snapshot. */
+    Scenario shortLog() {
+        snapshotCount = 20;
+        catchupEntries = 5;
+        return this;
+    }
+
+    /** Returns a step in which the host's process crashes when it next reaches a failpoint. */
+    static Step crashAt(int atMillis, int host, String failpoint, boolean powerLost) {
+        int number = Nemesis.FAILPOINTS.indexOf(failpoint);
+        if (number < 0) throw new IllegalArgumentException(failpoint);
+        return new Step(atMillis, Kind.CRASH_AT_FAILPOINT, host, 0, 2 * number + (powerLost ? 0 : 1));
+    }
+
+    /** Repeats these steps in rounds, at intervals of 0.5 to 1.5 times {@code everyMillis}. */
+    Scenario rounds(int everyMillis, Step... steps) {
+        rounds.add(new Rounds(everyMillis, List.of(steps)));
+        return this;
+    }
+
+    /** Gives the leader this fault at the end of the load. It lasts while the other members must serve clients. */
+    Scenario lastingLeaderFault(Kind kind) {
+        minority.add(new Fault(seconds * 1_000L * MILLI, kind, LEADER, UNTIL_HEALED.toNanos(), 0));
+        return this;
+    }
+
+    private void draw(Rounds series, SplittableRandom random, List<Fault> faults) {
+        int every = series.everyMillis();
+        for (long round = jitter(every, random); round < seconds * 1_000L; round += jitter(every, random)) {
+            int victim = random.nextInt(members);
+            for (var step : series.steps()) {
+                int host = step.host() >= LEADER ? step.host() : (victim + RANDOM_HOST - step.host()) % members;
+                long at = round + jitter(step.atMillis(), random);
+                long duration = jitter(step.durationMillis(), random);
+                faults.add(new Fault(at * MILLI, step.kind(), host, duration * MILLI, step.argument()));
+            }
+        }
+    }
+
+    /** Returns a random number between 0.5 and 1.5 times {@code mean}. */
+    private static long jitter(long mean, SplittableRandom random) {
+        return mean / 2 + random.nextLong(mean + 1);
     }
 
     /** The plan of this scenario for one seed. */
     public Plan plan(long seed) {
-        var plan = new PlanBuilder(name, members, seed);
-        setup.accept(plan);
-        return plan.plan();
+        var random = new SplittableRandom(seed ^ name.hashCode());
+        var faults = new ArrayList<Fault>();
+        for (var series : rounds) draw(series, random, faults);
+        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        var clients = new Plan.Clients(
+                kvClients,
+                mix,
+                leases,
+                false,
+                watches,
+                thinkMillis * MILLI,
+                pauseMillis * MILLI,
+                compactEveryMillis * MILLI);
+        return new Plan(
+                seed,
+                name,
+                members,
+                spares,
+                Duration.ofSeconds(seconds),
+                clients,
+                schedulingDelayMillis > 0 ? schedulingDelayMillis * MILLI : Plan.randomSchedulingDelayNanos(random),
+                snapshotCount,
+                catchupEntries,
+                minority,
+                InjectedBug.NONE,
+                faults);
     }
 }

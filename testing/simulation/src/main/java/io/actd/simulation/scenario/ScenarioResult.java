@@ -37,7 +37,7 @@ public record ScenarioResult(Scenario scenario, List<RunSummary> bySeed) {
      * not test its bug.
      */
     public List<String> unmetRequirements() {
-        return scenario.requirements().stream()
+        return scenario.requirements.stream()
                 .filter(requirement -> 2 * seedsWith(requirement) < bySeed.size())
                 .map(requirement ->
                         requirement.description() + " in " + seedsWith(requirement) + " of " + bySeed.size() + " seeds")
@@ -52,14 +52,14 @@ public record ScenarioResult(Scenario scenario, List<RunSummary> bySeed) {
 
     /** Formats the results as one line. */
     public String summary() {
-        var counts = scenario.requirements().stream()
+        var counts = scenario.requirements.stream()
                 .map(requirement -> requirement.description() + " "
                         + bySeed.stream().mapToLong(requirement.times()).sum())
                 .collect(Collectors.joining(", "));
         return "%-16s %s; in %d seeds: %s; %s"
                 .formatted(
-                        scenario.name(),
-                        scenario.description(),
+                        scenario.name,
+                        scenario.description,
                         bySeed.size(),
                         counts,
                         failures().isEmpty() ? "none failed" : failures().size() + " FAILED");

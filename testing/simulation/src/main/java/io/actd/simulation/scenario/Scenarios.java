@@ -1,29 +1,44 @@
 package io.actd.simulation.scenario;
 
+import io.actd.simulation.fault.Fault.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.stream.Stream;
 
 /** The catalogue of scenarios. */
 public final class Scenarios {
+    private final List<Scenario> all = new ArrayList<>();
+
     private Scenarios() {}
 
     /** All scenarios, in the order of the track record. */
     public static List<Scenario> all() {
-        return Stream.of(
-                        DurabilityScenarios.all(),
-                        ReadScenarios.all(),
-                        WatchScenarios.all(),
-                        LeaseScenarios.all(),
-                        MemberScenarios.all(),
-                        MajorityScenarios.all())
-                .flatMap(List::stream)
-                .toList();
+        var scenarios = new Scenarios();
+        DurabilityScenarios.addTo(scenarios);
+        ReadScenarios.addTo(scenarios);
+        WatchScenarios.addTo(scenarios);
+        LeaseScenarios.addTo(scenarios);
+        MemberScenarios.addTo(scenarios);
+        scenarios.addLeaderFault("leader-cannot-receive", "the leader can send but not receive", Kind.ISOLATE_INBOUND);
+        scenarios.addLeaderFault("leader-cannot-send", "the leader can receive but not send", Kind.ISOLATE_OUTBOUND);
+        scenarios.addLeaderFault("lost-link", "the leader is disconnected from one follower", Kind.DISCONNECT_PAIR);
+        scenarios.addLeaderFault("no-calls", "clients cannot reach the leader", Kind.DROP_CLIENT_CALLS);
+        return scenarios.all;
+    }
+
+    /** Adds a scenario with the defaults, for the caller to configure. */
+    Scenario add(String name, String description) {
+        all.add(new Scenario(name, description));
+        return all.getLast();
+    }
+
+    private void addLeaderFault(String name, String description, Kind kind) {
+        add(name, description).durationSeconds(10).lastingLeaderFault(kind).requires(Scenario.Requirement.fault(kind));
     }
 
     /** The names of all scenarios. */
     public static List<String> names() {
-        return all().stream().map(Scenario::name).toList();
+        return all().stream().map(scenario -> scenario.name).toList();
     }
 
     /**
@@ -33,7 +48,7 @@ public final class Scenarios {
      */
     public static Scenario named(String name) {
         return all().stream()
-                .filter(scenario -> scenario.name().equals(name))
+                .filter(scenario -> scenario.name.equals(name))
                 .findFirst()
                 .orElseThrow(() -> new NoSuchElementException("no scenario " + name + "; there are " + names()));
     }

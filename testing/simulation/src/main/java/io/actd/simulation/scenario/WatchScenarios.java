@@ -1,14 +1,13 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.PlanBuilder.RANDOM_HOST;
+import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
 import static io.actd.simulation.scenario.Scenario.Requirement.event;
 import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.PlanBuilder.Step;
-import java.util.List;
+import io.actd.simulation.scenario.Scenario.Step;
 
 /** Scenarios in which a watch could lose, repeat or invent events (track record, series W). */
 final class WatchScenarios {
@@ -16,96 +15,62 @@ final class WatchScenarios {
 
     private WatchScenarios() {}
 
-    static List<Scenario> all() {
-        return List.of(
-                Scenario.of(
-                        "W1",
-                        "watches of a member that was isolated and receives a snapshot",
-                        3,
-                        builder -> builder.clients(4, Mix.WRITES, 15)
-                                .watches(5)
-                                .shortLog()
-                                .rounds(6_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000)),
-                        event(CoverageEvent.SNAPSHOT_INSTALLED),
-                        event(CoverageEvent.PROGRESS_NOTIFIED)),
-                Scenario.of(
-                        "W2",
-                        "watches that start at a future revision, on members that receive a snapshot",
-                        3,
-                        builder -> builder.clients(4, Mix.WRITES, 15)
-                                .watches(5)
-                                .shortLog()
-                                .rounds(6_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000)),
-                        event(CoverageEvent.SNAPSHOT_INSTALLED),
-                        event(CoverageEvent.WATCH_STARTED_IN_FUTURE)),
-                Scenario.of(
-                        "W3",
-                        "watches that request progress while they read history",
-                        3,
-                        builder -> builder.clients(5, Mix.WRITES, 15)
-                                .watches(5)
-                                .schedulingDelay(30)
-                                .compactsEvery(NEVER)
-                                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST)),
-                        event(CoverageEvent.PROGRESS_NOTIFIED),
-                        event(CoverageEvent.WATCH_READ_HISTORY)),
-                Scenario.of(
-                        "W4",
-                        "compaction overtakes watches that read slowly",
-                        3,
-                        builder -> builder.clients(5, Mix.WRITES, 15)
-                                .watches(5)
-                                .compactsEvery(400)
-                                .rounds(4_000, new Step(0, Kind.KILL, RANDOM_HOST)),
-                        event(CoverageEvent.WATCH_COMPACTED)),
-                Scenario.of(
-                        "W5",
-                        "compaction exactly at a deletion that watches have not received yet",
-                        3,
-                        builder -> builder.clients(5, Mix.WRITES, 15)
-                                .watches(5)
-                                .compactsEvery(300)
-                                .rounds(3_000, new Step(0, Kind.KILL, RANDOM_HOST)),
-                        event(CoverageEvent.COMPACTED_AT_TOMBSTONE),
-                        event(CoverageEvent.WATCH_RESUMED)),
-                Scenario.of(
-                        "W6",
-                        "watches begin at the compacted revision, which deleted a key",
-                        3,
-                        builder -> builder.clients(5, Mix.WRITES, 15)
-                                .watches(7)
-                                .compactsEvery(150)
-                                .rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST)),
-                        event(CoverageEvent.COMPACTED_AT_TOMBSTONE),
-                        event(CoverageEvent.WATCH_COMPACTED)),
-                Scenario.of(
-                        "W7",
-                        "watches with filters resume repeatedly on other members",
-                        3,
-                        builder -> builder.watches(7).rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST)),
-                        event(CoverageEvent.WATCH_RESUMED),
-                        event(CoverageEvent.WATCH_READ_HISTORY)),
-                Scenario.of(
-                        "W10",
-                        "watches of an almost idle store",
-                        3,
-                        builder -> builder.clients(1, Mix.MIXED, 1_000)
-                                .pauses(20_000)
-                                .leases(0)
-                                .rounds(20_000, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST)),
-                        event(CoverageEvent.PROGRESS_NOTIFIED)),
-                Scenario.of(
-                        "W13",
-                        "watches resume after their last revision, across any disconnect",
-                        3,
-                        builder -> builder.clients(5, Mix.WRITES, 8)
-                                .watches(5)
-                                .schedulingDelay(20)
-                                .compactsEvery(NEVER)
-                                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST))
-                                .rounds(4_000, new Step(0, Kind.PAUSE, RANDOM_HOST, 1_500)),
-                        fault(Kind.KILL),
-                        event(CoverageEvent.WATCH_RESUMED),
-                        event(CoverageEvent.WATCH_READ_HISTORY)));
+    static void addTo(Scenarios all) {
+        all.add("W1", "watches of a member that was isolated and receives a snapshot")
+                .clients(4, Mix.WRITES, 15)
+                .watches(5)
+                .shortLog()
+                .rounds(6_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000))
+                .requires(event(CoverageEvent.SNAPSHOT_INSTALLED), event(CoverageEvent.PROGRESS_NOTIFIED));
+        all.add("W2", "watches that start at a future revision, on members that receive a snapshot")
+                .clients(4, Mix.WRITES, 15)
+                .watches(5)
+                .shortLog()
+                .rounds(6_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000))
+                .requires(event(CoverageEvent.SNAPSHOT_INSTALLED), event(CoverageEvent.WATCH_STARTED_IN_FUTURE));
+        all.add("W3", "watches that request progress while they read history")
+                .clients(5, Mix.WRITES, 15)
+                .watches(5)
+                .schedulingDelay(30)
+                .compactsEvery(NEVER)
+                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                .requires(event(CoverageEvent.PROGRESS_NOTIFIED), event(CoverageEvent.WATCH_READ_HISTORY));
+        all.add("W4", "compaction overtakes watches that read slowly")
+                .clients(5, Mix.WRITES, 15)
+                .watches(5)
+                .compactsEvery(400)
+                .rounds(4_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                .requires(event(CoverageEvent.WATCH_COMPACTED));
+        all.add("W5", "compaction exactly at a deletion that watches have not received yet")
+                .clients(5, Mix.WRITES, 15)
+                .watches(5)
+                .compactsEvery(300)
+                .rounds(3_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                .requires(event(CoverageEvent.COMPACTED_AT_TOMBSTONE), event(CoverageEvent.WATCH_RESUMED));
+        all.add("W6", "watches begin at the compacted revision, which deleted a key")
+                .clients(5, Mix.WRITES, 15)
+                .watches(7)
+                .compactsEvery(150)
+                .rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST))
+                .requires(event(CoverageEvent.COMPACTED_AT_TOMBSTONE), event(CoverageEvent.WATCH_COMPACTED));
+        all.add("W7", "watches with filters resume repeatedly on other members")
+                .watches(7)
+                .rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST))
+                .requires(event(CoverageEvent.WATCH_RESUMED), event(CoverageEvent.WATCH_READ_HISTORY));
+        all.add("W10", "watches of an almost idle store")
+                .clients(1, Mix.MIXED, 1_000)
+                .pauses(20_000)
+                .leases(0)
+                .rounds(20_000, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST))
+                .requires(event(CoverageEvent.PROGRESS_NOTIFIED));
+        all.add("W13", "watches resume after their last revision, across any disconnect")
+                .clients(5, Mix.WRITES, 8)
+                .watches(5)
+                .schedulingDelay(20)
+                .compactsEvery(NEVER)
+                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                .rounds(4_000, new Step(0, Kind.PAUSE, RANDOM_HOST, 1_500))
+                .requires(
+                        fault(Kind.KILL), event(CoverageEvent.WATCH_RESUMED), event(CoverageEvent.WATCH_READ_HISTORY));
     }
 }

@@ -12,12 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -190,7 +190,10 @@ public final class Soak implements Callable<Integer> {
     private boolean batch(long endNanos) throws IOException {
         long startNanos = System.nanoTime();
         long first = seed;
-        RunSummary result = SimulationRunner.run(until(endNanos), threads, false, failures);
+        var plans = Stream.generate(System::nanoTime)
+                .takeWhile(now -> now < endNanos)
+                .map(now -> plan(seed++));
+        var result = SimulationRunner.run(plans.iterator(), threads, false, failures);
         System.out.println(first + " to " + (seed - 1) + ": " + result.summary((System.nanoTime() - startNanos) / 1e9));
         report.add(SoakReport.Environment.SIMULATED, counts(result), "seeds " + first + " to " + (seed - 1));
         return result.failures().isEmpty();
@@ -229,19 +232,5 @@ public final class Soak implements Callable<Integer> {
 
     private Plan plan(long s) {
         return Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
-    }
-
-    private Iterator<Plan> until(long endNanos) {
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return System.nanoTime() < endNanos;
-            }
-
-            @Override
-            public Plan next() {
-                return plan(seed++);
-            }
-        };
     }
 }

@@ -23,7 +23,6 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -91,22 +90,11 @@ public final class MvccModel {
 
     /** The key-values of a range at a revision, ascending by key (spec RG-5). */
     public List<KeyValue> keyValues(ByteString start, ByteString end, long atRevision) {
+        var keys = (atRevision >= revision() ? live : history).navigableKeySet().tailSet(start);
         List<KeyValue> keyValues = new ArrayList<>();
-        if (atRevision >= revision()) {
-            for (KeyValue keyValue : live.tailMap(start, true).values()) {
-                if (!KeyRange.contains(start, end, keyValue.getKey())) {
-                    break;
-                }
-                keyValues.add(keyValue);
-            }
-            return keyValues;
-        }
-        for (Map.Entry<ByteString, List<Event>> entry :
-                history.tailMap(start, true).entrySet()) {
-            if (!KeyRange.contains(start, end, entry.getKey())) {
-                break;
-            }
-            latest(entry.getValue(), atRevision, keyValues);
+        for (var key : keys) {
+            if (!KeyRange.contains(start, end, key)) break;
+            latest(history.getOrDefault(key, List.of()), atRevision, keyValues);
         }
         return keyValues;
     }

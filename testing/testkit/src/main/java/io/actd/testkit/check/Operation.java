@@ -1,13 +1,11 @@
 package io.actd.testkit.check;
 
 import com.google.protobuf.Message;
-import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DeleteRangeResponse;
-import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
@@ -69,17 +67,8 @@ public record Operation(int client, String server, Message request, long callNan
 
     /** Returns the store revision in the header of a response. */
     public static long revision(Message response) {
-        return switch (response) {
-            case PutResponse put -> put.getHeader().getRevision();
-            case CompactionResponse compaction -> compaction.getHeader().getRevision();
-            case RangeResponse range -> range.getHeader().getRevision();
-            case DeleteRangeResponse delete -> delete.getHeader().getRevision();
-            case TxnResponse txn -> txn.getHeader().getRevision();
-            case LeaseRevokeResponse revoke -> revoke.getHeader().getRevision();
-            default ->
-                throw new IllegalArgumentException(
-                        response.getDescriptorForType().getName());
-        };
+        var header = response.getField(response.getDescriptorForType().findFieldByName("header"));
+        return ((ResponseHeader) header).getRevision();
     }
 
     /** Whether the response shows that the store was changed. The response to a lease revocation never shows it. */
