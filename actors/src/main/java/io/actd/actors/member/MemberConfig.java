@@ -111,11 +111,16 @@ public record MemberConfig(
 
     /** Returns this configuration for a replacement of this member that joins these members under a new ID. */
     public MemberConfig rejoinAs(long memberId, List<Member> members) {
+        return withIdentity(self.toBuilder().setID(memberId).build(), clusterId, Start.JOIN, members);
+    }
+
+    /** Returns the same settings for another member or cluster. */
+    public MemberConfig withIdentity(Member self, long clusterId, Start start, List<Member> initialMembers) {
         return new MemberConfig(
-                self.toBuilder().setID(memberId).build(),
+                self,
                 clusterId,
-                Start.JOIN,
-                members,
+                start,
+                initialMembers,
                 dataDir,
                 walDir,
                 maxWals,

@@ -10,24 +10,16 @@ import java.time.Duration;
 final class CompactionRetention {
     private CompactionRetention() {}
 
-    static void check(FlagValues settings) throws ConfigException {
+    static AutoCompaction of(FlagValues settings) throws ConfigException {
         var mode = settings.text("auto-compaction-mode");
         if (mode.isEmpty()) throw new ConfigException("undefined auto-compaction-mode");
         if (!mode.equals("periodic") && !mode.equals("revision")) {
             throw new ConfigException("unknown auto-compaction-mode \"" + mode + "\"");
         }
         try {
-            read(mode, settings.text("auto-compaction-retention"));
+            return read(mode, settings.text("auto-compaction-retention"));
         } catch (IllegalArgumentException e) {
             throw new ConfigException("error parsing CompactionRetention: " + e.getMessage());
-        }
-    }
-
-    static AutoCompaction of(FlagValues settings) {
-        try {
-            return read(settings.text("auto-compaction-mode"), settings.text("auto-compaction-retention"));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalStateException(e);
         }
     }
 

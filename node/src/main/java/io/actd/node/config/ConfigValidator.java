@@ -42,7 +42,7 @@ public final class ConfigValidator {
         validator.checkAdvertiseUrls();
         validator.checkBootstrapMethod();
         validator.checkRaftTiming();
-        CompactionRetention.check(settings);
+        CompactionRetention.of(settings);
         validator.checkTlsVersions();
         validator.checkCertificates();
         validator.checkTlsFiles();

@@ -176,7 +176,7 @@ public final class InitialCluster {
             if (match.getKey().equals(config.name())) own = member;
         }
         long learners = running.members().stream().filter(Member::getIsLearner).count();
-        if (learners > config.raft().reconfiguration().maxLearners()) { // spec OP-36
+        if (learners > config.member().reconfiguration().maxLearners()) { // spec OP-36
             throw new ConfigException("membership: too many learner members in cluster");
         }
         if (own == null) throw new IllegalStateException("as many members as names, all matched, but none is this one");

@@ -1,8 +1,8 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.CorruptionCheckSettings;
-import io.actd.actors.member.MemberConfig.AutoCompaction;
-import io.actd.actors.member.MemberConfig.Reconfiguration;
+import io.actd.actors.member.MemberConfig;
+import io.actd.grpc.config.ApiConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
@@ -13,6 +13,7 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.operation.RequestLimits;
 import io.actd.registry.dns.DnsSettings;
 import io.actd.registry.health.Network;
 import java.nio.file.Path;
@@ -22,13 +23,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The configuration of a member, built from flags that {@link ConfigValidator} has accepted. */
+/**
+ * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
+ *
+ * @param member the settings of Raft and the store, without the {@link MemberIdentity}, which is determined at startup
+ * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
+ */
 public record NodeConfig(
         String name,
         Urls urls,
         Bootstrap bootstrap,
-        Raft raft,
-        Storage storage,
+        MemberConfig member,
+        Optional<StorageEngine> backend,
         Api api,
         Services services,
         Security security,
@@ -65,79 +71,12 @@ public record NodeConfig(
             boolean replaceLostDisks,
             Optional<DiscoveryFlags> discovery) {}
 
-    /**
-     * Raft timing and election settings.
-     *
-     * @param initialTickAdvance {@code --initial-election-tick-advance}
-     */
-    public record Raft(
-            Duration heartbeat,
-            Duration electionTimeout,
-            boolean preVote,
-            boolean initialTickAdvance,
-            Reconfiguration reconfiguration) {}
-
-    /**
-     * Where the member stores its data, how much of it, and for how long.
-     *
-     * @param dataDir the directory that contains {@code member/}
-     * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
-     */
-    public record Storage(
-            Path dataDir,
-            Path walDir,
-            Optional<StorageEngine> backend,
-            LogRetention logRetention,
-            Quota quota,
-            Compaction compaction,
-            CorruptionCheckSettings corruptionChecks) {}
-
-    /**
-     * How much of the Raft log is retained.
-     *
-     * @param snapshotCount applied entries between snapshots
-     * @param catchupEntries entries retained for slow followers
-     * @param maxWals WAL segments retained; 0 for all
-     */
-    public record LogRetention(long snapshotCount, long catchupEntries, int maxWals) {}
-
-    /**
-     * The thresholds of the NOSPACE alarm.
-     *
-     * @param backendBytes the maximum size of the store; -1 for none
-     * @param diskReserveBytes the minimum free disk space; 0 for none
-     */
-    public record Quota(long backendBytes, long diskReserveBytes) {}
-
-    /**
-     * How the MVCC history is compacted.
-     *
-     * @param batchLimit revisions deleted per batch
-     * @param pause the time between batches
-     */
-    public record Compaction(int batchLimit, Duration pause, AutoCompaction auto) {}
-
-    /**
-     * The settings of the client API.
-     *
-     * @param learnerReads whether a learner serves linearizable reads
-     */
+    /** The parts of the {@link ApiConfig} that need no files. */
     public record Api(
-            Limits limits, KeepAlive keepAlive, Http http, Duration watchProgressInterval, boolean learnerReads) {}
-
-    /** Limits on clients. A {@code maxConnectionsPerAddress} of 0 means unlimited. */
-    public record Limits(int maxTxnOps, int maxRequestBytes, int maxConcurrentStreams, int maxConnectionsPerAddress) {}
-
-    /** The pings on idle client connections. A zero interval disables them. */
-    public record KeepAlive(Duration interval, Duration timeout) {}
-
-    /**
-     * The settings of HTTP requests other than gRPC.
-     *
-     * @param gateway whether the JSON gateway is enabled
-     * @param console whether the web console is served; never without the gateway
-     */
-    public record Http(boolean gateway, boolean console, Set<String> corsOrigins, Set<String> hostWhitelist) {}
+            RequestLimits requests,
+            ApiConfig.ConnectionLimits connections,
+            ApiConfig.HttpAccess httpAccess,
+            Set<ApiConfig.ApiFeature> features) {}
 
     /**
      * The settings of service discovery.
@@ -171,13 +110,6 @@ public record NodeConfig(
     public record Observability(
             Duration slowApply, Duration slowUnaryRequest, Optional<TracingFlags> tracing, boolean extensiveMetrics) {}
 
-    private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
-
-    /** Returns how often the remaining TTLs of leases are replicated (spec L-7); zero if checkpoints are disabled. */
-    public Duration leaseCheckpointInterval() {
-        return gates.getOrDefault(FeatureGate.LeaseCheckpoint, false) ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO;
-    }
-
     /** Returns a copy with the initial members that discovery found. */
     public NodeConfig withInitialMembers(Map<String, List<Url>> initialMembers) {
         return with(initialMembers, bootstrap.existing());
@@ -196,17 +128,17 @@ public record NodeConfig(
                 bootstrap.forceNew(),
                 bootstrap.replaceLostDisks(),
                 Optional.empty());
-        return new NodeConfig(name, urls, updated, raft, storage, api, services, security, observability, gates);
+        return new NodeConfig(name, urls, updated, member, backend, api, services, security, observability, gates);
     }
 
     /** Returns the directory that contains {@code member/}. */
     public Path dataDir() {
-        return storage.dataDir();
+        return member.dataDir();
     }
 
     /** Returns the WAL directory, by default {@code member/wal} in the data directory. */
     public Path walDir() {
-        return storage.walDir();
+        return member.walDir();
     }
 
     /**

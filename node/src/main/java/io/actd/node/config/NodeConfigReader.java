@@ -1,19 +1,13 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.CorruptionCheckSettings;
+import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.Reconfiguration;
+import io.actd.grpc.config.ApiConfig;
 import io.actd.node.config.NodeConfig.Api;
 import io.actd.node.config.NodeConfig.Bootstrap;
-import io.actd.node.config.NodeConfig.Compaction;
-import io.actd.node.config.NodeConfig.Http;
-import io.actd.node.config.NodeConfig.KeepAlive;
-import io.actd.node.config.NodeConfig.Limits;
-import io.actd.node.config.NodeConfig.LogRetention;
 import io.actd.node.config.NodeConfig.Observability;
-import io.actd.node.config.NodeConfig.Quota;
-import io.actd.node.config.NodeConfig.Raft;
 import io.actd.node.config.NodeConfig.Services;
-import io.actd.node.config.NodeConfig.Storage;
 import io.actd.node.config.NodeConfig.Urls;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
@@ -21,7 +15,9 @@ import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.api.Member;
 import io.actd.registry.health.Network;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +36,7 @@ final class NodeConfigReader {
     private static final Duration DEFAULT_SLOW_REQUEST = Duration.ofMillis(300);
     private static final int DEFAULT_COMPACTION_BATCH_LIMIT = 1000;
     private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
+    private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     private final FlagValues flags;
@@ -50,14 +47,14 @@ final class NodeConfigReader {
 
     NodeConfig read() throws ConfigException {
         var name = flags.text("name");
-        var storage = storage(name);
+        var member = member(name);
         return new NodeConfig(
                 name,
                 urls(),
-                bootstrap(name, storage.walDir()),
-                raft(),
-                storage,
-                api(),
+                bootstrap(name, member.walDir()),
+                member,
+                backend(),
+                api(member),
                 new Services(flags.text("service-prefix"), DnsFlags.of(flags), checkNetworks()),
                 SecurityFlags.read(flags),
                 observability(),
@@ -75,41 +72,39 @@ final class NodeConfigReader {
                 flags.urls("advertise-client-urls"));
     }
 
-    private Raft raft() {
-        return new Raft(
-                Duration.ofMillis(flags.number("heartbeat-interval")),
-                Duration.ofMillis(flags.number("election-timeout")),
-                flags.bool("pre-vote"),
-                flags.bool("initial-election-tick-advance"),
-                new Reconfiguration(flags.bool("strict-reconfig-check"), clamp(flags.number("max-learners"))));
+    private MemberConfig member(String name) throws ConfigException {
+        var dataDir = Path.of(flags.optional("data-dir").orElse(name + ".etcd"));
+        long quota = flags.number("quota-backend-bytes");
+        long batchLimit = flags.number("compaction-batch-limit");
+        boolean checkpoints = flags.gates().getOrDefault(FeatureGate.LeaseCheckpoint, false);
+        var member = MemberConfig.builder(Member.getDefaultInstance(), 0, dataDir);
+        flags.optional("wal-dir").map(Path::of).ifPresent(member::walDir);
+        return member.maxWals(clamp(flags.number("max-wals")))
+                .heartbeat(Duration.ofMillis(flags.number("heartbeat-interval")))
+                .electionTimeout(Duration.ofMillis(flags.number("election-timeout")))
+                .preVote(flags.bool("pre-vote"))
+                .initialTickAdvance(flags.bool("initial-election-tick-advance"))
+                .snapshotCount(orDefault(flags.number("snapshot-count"), DEFAULT_SNAPSHOT_COUNT))
+                .catchupEntries(orDefault(flags.number("snapshot-catchup-entries"), DEFAULT_CATCHUP_ENTRIES))
+                .quotaBytes(quota == 0 ? DEFAULT_QUOTA_BYTES : Math.max(quota, -1))
+                .diskReserveBytes(flags.number("disk-reserve-bytes"))
+                .maxRequestBytes(clamp(flags.number("max-request-bytes")))
+                .watchProgressInterval(
+                        orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL))
+                .leaseCheckpointInterval(checkpoints ? LEASE_CHECKPOINT_INTERVAL : Duration.ZERO)
+                .compactionBatchLimit(batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit))
+                .compactionPause(orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE))
+                .autoCompaction(CompactionRetention.of(flags))
+                .reconfiguration(
+                        new Reconfiguration(flags.bool("strict-reconfig-check"), clamp(flags.number("max-learners"))))
+                .corruptionChecks(corruptionChecks())
+                .build();
     }
 
-    private Storage storage(String name) {
-        var dataDir = Path.of(flags.optional("data-dir").orElse(name + ".etcd"));
-        var walDir = flags.optional("wal-dir")
-                .map(Path::of)
-                .orElse(dataDir.resolve("member").resolve("wal"));
-        var backend = Optional.of(flags.text("backend"))
+    private Optional<StorageEngine> backend() {
+        return Optional.of(flags.text("backend"))
                 .filter(engine -> !engine.equals("auto"))
                 .map(engine -> StorageEngine.valueOf(engine.toUpperCase(Locale.ROOT)));
-        var logRetention = new LogRetention(
-                orDefault(flags.number("snapshot-count"), DEFAULT_SNAPSHOT_COUNT),
-                orDefault(flags.number("snapshot-catchup-entries"), DEFAULT_CATCHUP_ENTRIES),
-                clamp(flags.number("max-wals")));
-        return new Storage(dataDir, walDir, backend, logRetention, quota(), compaction(), corruptionChecks());
-    }
-
-    private Quota quota() {
-        long bytes = flags.number("quota-backend-bytes");
-        return new Quota(bytes == 0 ? DEFAULT_QUOTA_BYTES : Math.max(bytes, -1), flags.number("disk-reserve-bytes"));
-    }
-
-    private Compaction compaction() {
-        long batchLimit = flags.number("compaction-batch-limit");
-        return new Compaction(
-                batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit),
-                orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE),
-                CompactionRetention.of(flags));
     }
 
     private CorruptionCheckSettings corruptionChecks() {
@@ -122,22 +117,20 @@ final class NodeConfigReader {
                         : Duration.ZERO);
     }
 
-    private Api api() {
-        var limits = new Limits(
-                clamp(flags.number("max-txn-ops")),
-                clamp(flags.number("max-request-bytes")),
-                clamp(flags.number("max-concurrent-streams")),
-                clamp(flags.number("max-connections-per-address")));
+    private Api api(MemberConfig member) {
         return new Api(
-                limits,
-                new KeepAlive(flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout")),
-                new Http(
-                        flags.bool("enable-grpc-gateway"),
-                        flags.bool("enable-grpc-gateway") && flags.bool("enable-console"),
-                        Set.copyOf(flags.list("cors")),
-                        Set.copyOf(flags.list("host-whitelist"))),
-                orDefault(flags.duration("watch-progress-notify-interval"), DEFAULT_PROGRESS_INTERVAL),
-                flags.bool("learner-linearizable-reads"));
+                new RequestLimits(member.maxRequestBytes(), clamp(flags.number("max-txn-ops")), member.quotaBytes()),
+                new ApiConfig.ConnectionLimits(
+                        clamp(flags.number("max-concurrent-streams")),
+                        clamp(flags.number("max-connections-per-address")),
+                        new ApiConfig.KeepAlive(
+                                flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout"))),
+                new ApiConfig.HttpAccess(Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist"))),
+                ApiConfig.ApiFeature.select(feature -> switch (feature) {
+                    case JSON_GATEWAY -> flags.bool("enable-grpc-gateway");
+                    case CONSOLE -> flags.bool("enable-grpc-gateway") && flags.bool("enable-console");
+                    case LEARNER_READS -> flags.bool("learner-linearizable-reads");
+                }));
     }
 
     private List<Network> checkNetworks() throws ConfigException {

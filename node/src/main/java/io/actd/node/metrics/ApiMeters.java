@@ -133,17 +133,7 @@ final class ApiMeters implements ApiMetrics {
 
     @Override
     public Rpc rpc(String service, String method, RpcType kind) {
-        String[] labels = {kind.label(), service, method};
-        var byCode = new ArrayList<CounterDataPoint>(GrpcStatus.NAMES.size());
-        for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
-        return new MethodMeter(
-                kind == RpcType.UNARY ? "/" + service + "/" + method : "",
-                started.with(labels),
-                byCode,
-                messagesReceived.with(labels),
-                messagesSent.with(labels),
-                handlingTimes == null ? null : handlingTimes.with(labels),
-                REQUESTS.get(method));
+        return new MethodMeter(service, method, kind);
     }
 
     @Override
@@ -200,32 +190,23 @@ final class ApiMeters implements ApiMetrics {
 
         private final boolean inTotals;
         private final CounterDataPoint startedCount;
-        private final List<CounterDataPoint> byCode;
+        private final List<CounterDataPoint> byCode = new ArrayList<>();
         private final CounterDataPoint received;
         private final CounterDataPoint sent;
         private final @Nullable DistributionDataPoint times;
         private final @Nullable DistributionDataPoint successTimes;
         private final @Nullable DistributionDataPoint failureTimes;
 
-        /**
-         * @param request the {@code type} label in {@code etcd_server_request_duration_seconds}; null if the method has
-         *     none
-         */
-        MethodMeter(
-                String unaryName,
-                CounterDataPoint startedCount,
-                List<CounterDataPoint> byCode,
-                CounterDataPoint received,
-                CounterDataPoint sent,
-                @Nullable DistributionDataPoint times,
-                @Nullable String request) {
-            this.unaryName = unaryName;
+        MethodMeter(String service, String method, RpcType kind) {
+            String[] labels = {kind.label(), service, method};
+            var request = REQUESTS.get(method);
+            this.unaryName = kind == RpcType.UNARY ? "/" + service + "/" + method : "";
             this.inTotals = !unaryName.isEmpty() && !WAITING.contains(unaryName);
-            this.startedCount = startedCount;
-            this.byCode = byCode;
-            this.received = received;
-            this.sent = sent;
-            this.times = times;
+            this.startedCount = started.with(labels);
+            for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
+            this.received = messagesReceived.with(labels);
+            this.sent = messagesSent.with(labels);
+            this.times = handlingTimes == null ? null : handlingTimes.with(labels);
             this.successTimes = request == null ? null : requests.with(request, "true");
             this.failureTimes = request == null ? null : requests.with(request, "false");
         }

@@ -20,7 +20,7 @@ final class MemberGauges {
     MemberGauges(MetricRegistry registry, NodeConfig config) {
         this.registry = registry;
         registry.gauge("etcd_server_quota_backend_bytes", "Backend quota in bytes.")
-                .set((double) config.storage().quota().backendBytes());
+                .set((double) config.member().quotaBytes());
         registry.info(
                 "etcd_server_version",
                 "The etcd version that this server is compatible with.",

@@ -11,8 +11,6 @@ import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.node.flag.Url;
-import io.actd.persistence.operation.RequestLimits;
-import io.actd.protocol.ServerVersion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -56,55 +54,18 @@ final class ComponentSettings {
     }
 
     static MemberConfig member(NodeConfig config, MemberIdentity identity) {
-        var raft = config.raft();
-        var storage = config.storage();
-        return MemberConfig.builder(identity.self(), identity.clusterId(), config.dataDir())
-                .start(identity.start())
-                .initialMembers(identity.members())
-                .walDir(config.walDir())
-                .maxWals(storage.logRetention().maxWals())
-                .heartbeat(raft.heartbeat())
-                .electionTimeout(raft.electionTimeout())
-                .preVote(raft.preVote())
-                .initialTickAdvance(raft.initialTickAdvance())
-                .snapshotCount(storage.logRetention().snapshotCount())
-                .catchupEntries(storage.logRetention().catchupEntries())
-                .quotaBytes(storage.quota().backendBytes())
-                .diskReserveBytes(storage.quota().diskReserveBytes())
-                .maxRequestBytes(config.api().limits().maxRequestBytes())
-                .watchProgressInterval(config.api().watchProgressInterval())
-                .leaseCheckpointInterval(config.leaseCheckpointInterval())
-                .compactionBatchLimit(storage.compaction().batchLimit())
-                .compactionPause(storage.compaction().pause())
-                .autoCompaction(storage.compaction().auto())
-                .reconfiguration(config.raft().reconfiguration())
-                .serverVersion(ServerVersion.CURRENT.toString())
-                .corruptionChecks(config.storage().corruptionChecks())
-                .build();
+        return config.member()
+                .withIdentity(identity.self(), identity.clusterId(), identity.start(), identity.members());
     }
 
     static ApiConfig api(NodeConfig config, Security security) {
-        var limits = config.api().limits();
-        var http = config.api().http();
-        var keepAlive = config.api().keepAlive();
-        var features = ApiConfig.ApiFeature.select(feature -> switch (feature) {
-            case JSON_GATEWAY -> http.gateway();
-            case CONSOLE -> http.console();
-            case LEARNER_READS -> config.api().learnerReads();
-        });
         return new ApiConfig(
                 Version.ETCD,
-                config.raft().electionTimeout(),
-                new RequestLimits(
-                        limits.maxRequestBytes(),
-                        limits.maxTxnOps(),
-                        config.storage().quota().backendBytes()),
-                new ApiConfig.ConnectionLimits(
-                        limits.maxConcurrentStreams(),
-                        limits.maxConnectionsPerAddress(),
-                        new ApiConfig.KeepAlive(keepAlive.interval(), keepAlive.timeout())),
-                new ApiConfig.HttpAccess(http.corsOrigins(), http.hostWhitelist()),
-                features,
+                config.member().electionTimeout(),
+                config.api().requests(),
+                config.api().connections(),
+                config.api().httpAccess(),
+                config.api().features(),
                 ByteString.copyFromUtf8(config.services().prefix()),
                 security.auth(),
                 audit(config, security));

@@ -108,8 +108,7 @@ final class EtcdDataDirConverter {
         // Members restored from different data get different incarnations, and reject each other's messages.
         var data = Hashing.sha256().newHasher().putLong(wal.metadata().clusterId());
         try (var etcd = BoltFile.open(member.resolve("snap/db"));
-                var store = new StoreBuilder(
-                        environment, part.resolve("snap"), config.storage().backend())) {
+                var store = new StoreBuilder(environment, part.resolve("snap"), config.backend())) {
             for (var bucket : Bucket.values()) {
                 etcd.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
                     store.put(bucket, key, value);

@@ -5,6 +5,7 @@ import io.actd.actors.request.LimitReporter;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.TrafficType;
+import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
@@ -159,7 +160,8 @@ final class Listeners {
         var http = open(urls.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add);
         clientsOpen = true;
         log.info("ready to serve client requests");
-        if (config.api().http().console()) logConsole(urls.http().isEmpty() ? clientUrls : http);
+        if (config.api().features().contains(ApiConfig.ApiFeature.CONSOLE))
+            logConsole(urls.http().isEmpty() ? clientUrls : http);
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
         logServing(http, "http");
     }

@@ -119,8 +119,7 @@ public final class Node {
     }
 
     private Behavior<Member.Command> member(MemberConfig memberConfig) {
-        var storage = StorageSettings.DEFAULT.withEngine(
-                BackendFactory.of(config.storage().backend()));
+        var storage = StorageSettings.DEFAULT.withEngine(BackendFactory.of(config.backend()));
         var dependencies = new MemberDependencies(environment, storage, host.network(network), metrics.member());
         return Member.create(memberConfig, dependencies, opened::complete, ready);
     }

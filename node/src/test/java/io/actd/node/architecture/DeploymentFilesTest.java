@@ -24,6 +24,6 @@ class DeploymentFilesTest {
         var config = NodeConfig.parse(Map.of("auto-compaction-retention", retention.group(1)));
         assertEquals(
                 new AutoCompaction.Periodic(Duration.ofHours(1)),
-                config.storage().compaction().auto());
+                config.member().autoCompaction());
     }
 }

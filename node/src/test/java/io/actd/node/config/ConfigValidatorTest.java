@@ -146,7 +146,7 @@ class ConfigValidatorTest {
     void noFlags_useEtcdDefaults() throws Exception {
         var config = config("");
         assertEquals("default.etcd/member/wal", config.walDir().toString());
-        assertEquals(2L << 30, config.storage().quota().backendBytes());
+        assertEquals(2L << 30, config.member().quotaBytes());
         var identity = InitialCluster.of(config).bootstrapIdentity();
         assertEquals("8e9e05c52164694d", MemberIds.hex(identity.self().getID()));
         assertEquals("default", identity.self().getName());
@@ -165,7 +165,7 @@ class ConfigValidatorTest {
                 "--log-format="
             })
     void zeroOrEmptyValue_selectsTheDefault(String flag) throws Exception {
-        assertEquals(config("").storage(), config(flag).storage());
+        assertEquals(config("").member(), config(flag).member());
         assertEquals(config("").observability(), config(flag).observability());
         assertEquals(LogSettings.DEFAULT, LogSettings.from(settings(flag)));
     }
@@ -174,7 +174,7 @@ class ConfigValidatorTest {
     void checkpointsWithoutPersistence_areAccepted() throws Exception {
         assertEquals(
                 Duration.ofMinutes(5),
-                config("--feature-gates=LeaseCheckpointPersist=false").leaseCheckpointInterval());
+                config("--feature-gates=LeaseCheckpointPersist=false").member().leaseCheckpointInterval());
     }
 
     @Test // V13
@@ -225,33 +225,26 @@ class ConfigValidatorTest {
     @CsvSource({"periodic,1,PT1H", "periodic,30m,PT30M"})
     void periodicRetention_acceptsHoursOrDuration(String mode, String retention, Duration expected) throws Exception {
         var config = config("--auto-compaction-mode=" + mode + " --auto-compaction-retention=" + retention);
-        assertEquals(
-                new AutoCompaction.Periodic(expected),
-                config.storage().compaction().auto());
+        assertEquals(new AutoCompaction.Periodic(expected), config.member().autoCompaction());
     }
 
     @Test // OP-93
     void revisionRetention_isParsedAndOffByDefault() throws Exception {
         var config = config("--auto-compaction-mode=revision --auto-compaction-retention=1000");
-        assertEquals(
-                new AutoCompaction.Revisions(1000),
-                config.storage().compaction().auto());
-        assertEquals(
-                AutoCompaction.Off.INSTANCE, config("").storage().compaction().auto());
+        assertEquals(new AutoCompaction.Revisions(1000), config.member().autoCompaction());
+        assertEquals(AutoCompaction.Off.INSTANCE, config("").member().autoCompaction());
     }
 
     @Test // §2.1
     void negativeQuota_disablesQuota() throws Exception {
-        assertEquals(-1, config("--quota-backend-bytes=-5").storage().quota().backendBytes());
+        assertEquals(-1, config("--quota-backend-bytes=-5").member().quotaBytes());
     }
 
     @Test // not in etcd
     void diskReserve_hasDefaultAndRejectsNegative() throws Exception {
-        assertEquals(256 << 20, config("").storage().quota().diskReserveBytes());
-        assertEquals(
-                1 << 20,
-                config("--disk-reserve-bytes=1048576").storage().quota().diskReserveBytes());
-        assertEquals(0, config("--disk-reserve-bytes=0").storage().quota().diskReserveBytes());
+        assertEquals(256 << 20, config("").member().diskReserveBytes());
+        assertEquals(1 << 20, config("--disk-reserve-bytes=1048576").member().diskReserveBytes());
+        assertEquals(0, config("--disk-reserve-bytes=0").member().diskReserveBytes());
         var error = assertThrows(UsageException.class, () -> config("--disk-reserve-bytes=-1"));
         assertEquals("invalid value \"-1\" for flag -disk-reserve-bytes: parse error", error.getMessage());
     }

@@ -106,9 +106,9 @@ class CommandLineTest {
 
     @Test // OP-21, L-7
     void leaseCheckpoints_areEnabledByDefault() throws Exception {
-        assertEquals(Duration.ofMinutes(5), NodeConfig.of(parse()).leaseCheckpointInterval());
+        assertEquals(Duration.ofMinutes(5), NodeConfig.of(parse()).member().leaseCheckpointInterval());
         var off = parse("--feature-gates=LeaseCheckpoint=false");
-        assertEquals(Duration.ZERO, NodeConfig.of(off).leaseCheckpointInterval());
+        assertEquals(Duration.ZERO, NodeConfig.of(off).member().leaseCheckpointInterval());
         assertEquals(false, off.gates().get(FeatureGate.LeaseCheckpointPersist));
     }
 
