@@ -8,8 +8,13 @@ import static io.actd.node.architecture.Repository.sources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.actd.grpc.metrics.ApiMetrics.Format;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.metrics.NodeMetrics;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -48,6 +53,9 @@ class DocumentedNamesTest {
                 files(ROOT.resolve("deploy/monitoring"), ".yaml", ".json"));
         assertFalse(used.isEmpty());
         used.removeAll(matches(Pattern.compile("\"([a-z]+_[a-z_]+)\""), CODE));
+        // The Prometheus client defines the process metrics.
+        var scrape = new NodeMetrics(NodeConfig.parse(Map.of())).api().exposition(Format.TEXT);
+        used.removeAll(matches(Pattern.compile("(?m)^(process_\\w+) "), new String(scrape, StandardCharsets.UTF_8)));
         assertEquals(new TreeSet<>(), used);
     }
 
