@@ -2,7 +2,7 @@
  * The etcd API on the wire. One port speaks gRPC and plain HTTP (spec wire.md §9):
  *
  * <pre>
- *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────────┬─→ call.CallPipeline → services → MemberApi
+ *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────────┬─→ RequestProcessor
  *                          └─ HTTP → http.HttpEndpoints ─┬─ /v3/ → gateway.Gateway ───┤
  *                                                        └─ /v1/kv/ → plain.PlainApi ─┘
  * </pre>

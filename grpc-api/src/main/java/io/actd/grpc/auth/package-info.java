@@ -1,4 +1,4 @@
-/** Authentication and authorization of callers (spec auth.md). */
+/** The cryptography behind authentication, such as JWTs and password hashes (spec auth.md). */
 @NullMarked
 package io.actd.grpc.auth;
 
