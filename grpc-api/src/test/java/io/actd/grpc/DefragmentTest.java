@@ -92,6 +92,7 @@ class DefragmentTest {
     }
 
     @Test
+    @Tag("slow")
     void defragmentDuringWrites_reclaimsSpace() throws Exception { // spec MT-11
         putAndCompact(150); // too few for the member to defragment by itself
         var defragmented = new CompletableFuture<DefragmentResponse>();

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of two members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class ClusterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern NO_LEADER_ERRORS =

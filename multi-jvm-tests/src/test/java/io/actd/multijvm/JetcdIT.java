@@ -255,6 +255,7 @@ class JetcdIT {
 
     // spec W-14, W-30: neither a gap nor a repetition
     @Test
+    @Tag("slow")
     void serverRestarts_watchResumes() {
         List<WatchEvent> seen = new CopyOnWriteArrayList<>();
         // jetcd does not wait until the watch exists. Without a start revision it could miss the first puts.

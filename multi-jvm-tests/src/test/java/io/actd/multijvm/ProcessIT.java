@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The exit codes, log lines and signals that scripts and supervisors rely on (operations.md §1, §5, §9). */
+@Tag("slow")
 class ProcessIT {
     @RegisterExtension
     final Servers servers = new Servers();

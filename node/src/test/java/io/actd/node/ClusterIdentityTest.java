@@ -140,6 +140,7 @@ class ClusterIdentityTest {
     }
 
     @Test
+    @Tag("slow")
     void restoredAsSingleMember_rejectsThreeMemberFlagsUntilItHasServed() throws Exception {
         start(flags(0)).close();
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints());

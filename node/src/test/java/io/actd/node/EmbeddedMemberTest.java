@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void threeEmbeddedMembers_serveClientsAndReleaseResources() throws Exception {
         var before = threads();
         var members = startThree();

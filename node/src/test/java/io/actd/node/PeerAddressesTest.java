@@ -108,6 +108,7 @@ class PeerAddressesTest {
     }
 
     @Test
+    @Tag("slow")
     void memberStartedAtANewAddress_updatesItsPeerUrlThroughItself() throws Exception {
         bootstrap(url("http", 0), url("http", 1));
         restartAt(1, url("http", 3));

@@ -56,6 +56,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -219,6 +220,7 @@ class SnapshotInstallTest {
     }
 
     @Test
+    @Tag("slow")
     void concurrentReadersDuringInstall_neverFail() throws Exception {
         write(40);
         applyTo(40);

@@ -53,6 +53,7 @@ class ReachabilityMonitorTest {
     }
 
     @Test
+    @Tag("slow")
     void membershipSpellsAddressesDifferently_announcedOnesAreUsed() {
         var members = List.of(one, two, three);
         var spelled = members.stream()

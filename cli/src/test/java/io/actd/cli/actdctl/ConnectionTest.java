@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ class ConnectionTest {
 
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,256,true", "EC,256,false"})
+    @Tag("slow")
     void clientKey_isReadInEachFormat(String algorithm, int bits, boolean pkcs8) {
         ca.issue("formats", "client", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8);
         assertEquals(new ActdctlRunner.Result(0, "OK\n", ""), put(url, "formats", "--cacert=" + file("ca.crt")));

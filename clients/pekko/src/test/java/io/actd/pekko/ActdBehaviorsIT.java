@@ -27,9 +27,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ActdTest
+@Tag("slow")
 class ActdBehaviorsIT {
     /** Longer than a test may run, so that no test passes because a lease has expired. */
     private static final Duration TTL = Duration.ofHours(1);

@@ -32,6 +32,7 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ActdTest
@@ -67,6 +68,7 @@ class WatchSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void stalledConsumer_stopsTheServerAndMissesNothing(ActdCluster cluster, Store store) {
         var changes = run(WatchSource.changes(store, prefix("a/"), 0));
         Watchers.await(cluster, 1);

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A malformed call does not disturb other calls on its connection, which a proxy may share between many clients. */
+@Tag("slow")
 class ClientIsolationIT {
     private static final String RANGE = "/etcdserverpb.KV/Range";
     private static final byte[] CANCEL = {0, 0, 0, 8};

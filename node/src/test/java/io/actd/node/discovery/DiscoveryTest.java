@@ -91,6 +91,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void sizeThree_bootstrapsThreeAndRejectsFourth() throws Exception {
         putSize("three", "3");
         var starting = new ArrayList<CompletableFuture<Actd>>();

@@ -8,11 +8,13 @@ import io.actd.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If an essential actor fails, the process exits with status 1 and prints the reason, whatever the logging flags. */
+@Tag("slow")
 class ComponentFailureTest {
     @TempDir
     Path dir;

@@ -20,6 +20,7 @@ import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules of Pekko's contract tests for journals and snapshot stores, with persistent actors. */
@@ -87,6 +88,7 @@ class JournalIT {
     }
 
     @Test
+    @Tag("slow")
     void replayOverSeveralPages_returnsAllEvents() throws Exception {
         var ledger = Ledger.of(system, "long");
         var events = IntStream.range(0, 500).mapToObj(i -> "e" + i).toList();
