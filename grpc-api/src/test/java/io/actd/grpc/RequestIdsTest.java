@@ -124,6 +124,9 @@ class RequestIdsTest {
                 .build();
         var undoing = ExtensionGrpc.newBlockingStub(withId(newId()));
         var first = undoing.undo(undo);
+        var forgotten =
+                errorOf(() -> ExtensionGrpc.newBlockingStub(withId("1-old")).undo(undo));
+        assertTrue(forgotten.contains("too old"), "a conflict would say that it was not applied: " + forgotten);
         assertEquals(1, first.getUpdated());
         calls.put("undone", "3");
         assertEquals(first, undoing.undo(undo));

@@ -21,21 +21,4 @@ public interface ResponseCallback {
                 response.isSmall() ? Outcome.success(response.readAll()) : Outcome.failure(EtcdError.RESPONSE_DROPPED);
         return () -> complete(outcome);
     }
-
-    /** Returns a callback that runs {@code action} and then delegates to this one. */
-    default ResponseCallback precededBy(Runnable action) {
-        return new ResponseCallback() {
-            @Override
-            public void complete(Outcome outcome) {
-                action.run();
-                ResponseCallback.this.complete(outcome);
-            }
-
-            @Override
-            public Runnable prepare(DeferredResponse response) {
-                action.run();
-                return ResponseCallback.this.prepare(response);
-            }
-        };
-    }
 }

@@ -93,11 +93,7 @@ final class MemberActors {
         var routes = new PeerMessageRouter(facade.connections());
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
-                config,
-                files.state().members(),
-                peers,
-                facade.connections(),
-                () -> guardian.tell(Member.Removed.INSTANCE));
+                config, files.state(), peers, facade.connections(), () -> guardian.tell(Member.Removed.INSTANCE));
         this.watchHub = spawnRestarting(WatchHub.create(facade, watchSettings(), metrics), "watch-hub");
         this.lessor = spawnRestarting(
                 Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");

@@ -4,7 +4,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.persistence.state.cluster.MembershipView;
+import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.api.Member;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +16,7 @@ import java.util.List;
  */
 public final class PeerListUpdater implements Runnable {
     private final long self;
-    private final MembershipView members;
+    private final StateMachine state;
     private final List<Member> initialMembers;
     private final PeerTransport peers;
     private final PeerConnections connections;
@@ -26,12 +26,12 @@ public final class PeerListUpdater implements Runnable {
     /** Creates an updater that runs {@code onRemoved} when it finds this member removed. */
     public PeerListUpdater(
             MemberConfig config,
-            MembershipView members,
+            StateMachine state,
             PeerTransport peers,
             PeerConnections connections,
             Runnable onRemoved) {
         this.self = config.self().getID();
-        this.members = members;
+        this.state = state;
         this.initialMembers = config.initialMembers();
         this.peers = peers;
         this.connections = connections;
@@ -46,7 +46,7 @@ public final class PeerListUpdater implements Runnable {
 
     @Override
     public void run() {
-        var applied = members.all();
+        var applied = state.members().all();
         var known = applied.isEmpty() ? initialMembers : applied;
         var ids = new HashSet<Long>();
         var addresses = new ArrayList<PeerAddress>();
@@ -60,7 +60,7 @@ public final class PeerListUpdater implements Runnable {
         }
         peers.members(addresses);
         connections.retain(ids);
-        if (members.wasRemoved(self)) onRemoved.run();
+        if (state.members().wasRemoved(self)) onRemoved.run();
     }
 
     /**
@@ -69,6 +69,6 @@ public final class PeerListUpdater implements Runnable {
      */
     public void introduce(PeerAddress sender) {
         long id = sender.memberId();
-        if (members.find(id) == null && !members.wasRemoved(id)) peers.introduce(sender);
+        if (state.members().find(id) == null && !state.members().wasRemoved(id)) peers.introduce(sender);
     }
 }

@@ -65,13 +65,13 @@ record Authenticator(ReadApi member, AuthConfig config) {
     }
 
     /** Returns the caller's current permissions. The token is validated only if they are used. */
-    AuthChecks permissions(Caller caller, boolean bypassesLog) {
+    AuthChecks permissions(Caller caller, AuthChecks.Mode mode) {
         var auth = member.state().auth();
         return new AuthChecks(
                 auth,
                 Suppliers.memoize(() -> identify(caller, auth)),
                 member.state().leases(),
-                bypassesLog);
+                mode);
     }
 
     /** Whether the token may have been issued by a member that has applied more entries than this one. */

@@ -7,6 +7,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Operation.Consistency;
 import io.actd.persistence.operation.Permissions;
@@ -94,8 +95,9 @@ public final class Call {
     public Permissions permissions() {
         var checked = permissions;
         if (checked != null && checked.auth() == member().state().auth()) return checked;
-        // As in etcd, only a watch accepts a token from a later state, such as one that a restore has undone.
-        checked = processor.authenticator.permissions(caller, policy.audit() == Operation.AuditKind.READ);
+        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
+        checked = processor.authenticator.permissions(
+                caller, operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
         if (checked.auth().enabled()) operation.authorize(checked, state());
         permissions = checked;
         return checked;
@@ -188,8 +190,8 @@ public final class Call {
         outcome.whenComplete((response, failure) -> {
             if (failure != null) onFailure.run();
         });
-        var cancelled = caller.origin().cancelled();
-        if (cancelled != null) cancelled.thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
+        var lifetime = caller.origin().lifetime();
+        if (lifetime != null) lifetime.cancelled().thenRun(() -> fail(new RpcException(GrpcStatus.CONTEXT_CANCELED)));
         startTimers();
         processor.failOnStop(this);
     }
@@ -224,7 +226,9 @@ public final class Call {
 
     /** What all members must support. */
     Feature feature() {
-        boolean hasId = caller.requestId() != null && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
+        boolean hasId = root == this
+                && caller.requestId() != null
+                && policy.idempotence() == Operation.Idempotence.DEDUPLICATED;
         return hasId && policy.feature() == Feature.ETCD ? Feature.EXTENSIONS : policy.feature();
     }
 
@@ -238,8 +242,8 @@ public final class Call {
     /** Throws if nobody waits for the response any more. */
     void requireWaitingClient() {
         EtcdError.DEADLINE_EXCEEDED.throwIf(remainingNanos() < 0);
-        var cancelled = caller.origin().cancelled();
-        if (outcome.isDone() || (cancelled != null && cancelled.isDone()))
+        var lifetime = caller.origin().lifetime();
+        if (outcome.isDone() || (lifetime != null && lifetime.closed().isDone()))
             throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
     }
 

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,12 +39,19 @@ public record Caller(
      * Where a call comes from. Each part is null if the transport does not provide it.
      *
      * @param memory the connection's share of the member's memory
-     * @param cancelled completes when the client no longer waits for this call
      */
     public record Origin(
             @Nullable InetSocketAddress address,
             @Nullable MemoryBudgets memory,
-            @Nullable CompletableFuture<?> cancelled) {}
+            @Nullable Lifetime lifetime) {}
+
+    /**
+     * The end of a call on its transport.
+     *
+     * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
+     * @param closed completes when the response has been sent or the client has certainly gone
+     */
+    public record Lifetime(CompletableFuture<Done> cancelled, CompletableFuture<Done> closed) {}
 
     /** What identifies the user. */
     public sealed interface Credentials {

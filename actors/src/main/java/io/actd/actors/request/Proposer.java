@@ -14,6 +14,7 @@ import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.range.ResponseReader;
 import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.deduplication.RequestFingerprint;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -128,12 +129,15 @@ final class Proposer {
          * until it has applied the end of the alarm.
          */
         CompletableFuture<ResponseBody> admit() {
+            if (member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE)
+                return entry.getClientRequestId().isEmpty() ? noSpace() : unlessRetry(this::noSpace);
             try {
-                EtcdError.NO_SPACE.throwIf(
-                        member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE);
                 cost = command.cost(call.state());
             } catch (RequestException e) {
-                return unlessRetry(() -> CompletableFuture.failedFuture(e));
+                // A retry may conflict with its own first attempt, so the applier must judge it. Only a future revision
+                // could
+                // let it succeed there, without its cost.
+                if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
             }
             EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
             if (exceedsHeap(cost) || member.state().exceedsQuota(cost.spaceBytes()))
@@ -141,10 +145,10 @@ final class Proposer {
             return submit();
         }
 
-        /** A retry of an applied command needs nothing. This member may not have applied the first attempt yet. */
+        /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */
         private CompletableFuture<ResponseBody> unlessRetry(Supplier<CompletableFuture<ResponseBody>> reject) {
-            if (entry.getClientRequestId().isEmpty()) return reject.get();
-            return Stages.after(call.awaitReadIndex(Operation.Consistency.LINEARIZABLE), () -> {
+
+            return Stages.after(call.awaitReadIndex(Operation.Consistency.REPLICATED), () -> {
                 if (!member.state().requests().hasResult(entry)) return reject.get();
                 cost = Cost.LOOKUP;
                 return submit();
@@ -157,11 +161,17 @@ final class Proposer {
          */
         private CompletableFuture<ResponseBody> rejectForSpace() {
             return call.processor().schedule(call, Work.PAGE, () -> {
-                member.state().read(state -> command.evaluate(state, call.permissions()));
+                RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
+                var caller = call.processor().authenticator.permissions(call.caller(), AuthChecks.Mode.FULL);
+                if (caller.auth().enabled()) command.authorize(caller, call.state());
+                member.state().read(state -> command.evaluate(state, caller));
                 var alarm = call.policy.priority() == Priority.BULK ? Stages.DONE : raiseAlarm(cost);
-                return Stages.after(
-                        alarm, () -> CompletableFuture.failedFuture(new RequestException(EtcdError.NO_SPACE)));
+                return Stages.after(alarm, this::noSpace);
             });
+        }
+
+        private CompletableFuture<ResponseBody> noSpace() {
+            return CompletableFuture.failedFuture(new RequestException(EtcdError.NO_SPACE));
         }
 
         /** All members propose at the same time, so each may use only its part of the free heap. */

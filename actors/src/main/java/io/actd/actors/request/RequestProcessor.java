@@ -9,12 +9,13 @@ import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Operation.Consistency;
 import io.actd.persistence.operation.Operation.Priority;
 import io.actd.persistence.operation.Query;
-import io.actd.persistence.state.auth.AuthChecks;
+import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.state.kv.ReadOnlyTxn;
 import io.actd.persistence.state.kv.Txn;
@@ -25,7 +26,6 @@ import io.actd.protocol.api.TxnRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +52,9 @@ public final class RequestProcessor {
     private static final long CALL_BYTES = 1024;
     /** Additional heap for each operation of a txn. */
     private static final long OPERATION_BYTES = 150;
+
+    /** For validating the steps of a procedure, whose shape no client has chosen. */
+    private static final RequestLimits NO_LIMITS = new RequestLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
 
     private static final int VERSION_POLLS = 100;
     private static final Duration VERSION_POLL_INTERVAL = Duration.ofMillis(50);
@@ -175,7 +178,7 @@ public final class RequestProcessor {
     private <T> CompletableFuture<T> process(Call call, Supplier<CompletableFuture<T>> execute) {
         return attempt(() -> {
             EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt() && call.policy.priority() != Priority.STATUS);
-            call.operation.validate(settings.limits());
+            call.operation.validate(call.root == call ? settings.limits() : NO_LIMITS);
             return after(
                     authorize(call),
                     () -> after(awaitFeature(call.feature(), VERSION_POLLS), () -> {
@@ -191,7 +194,7 @@ public final class RequestProcessor {
     CompletableFuture<ResponseBody> process(Call call) {
         return process(call, () -> switch (call.operation) {
             case Command command -> proposer.propose(command, call);
-            case Query query -> read(query, call, false);
+            case Query query -> read(query, call);
             case Procedure procedure ->
                 procedure.execute(call).thenApply(call::body).toCompletableFuture();
             default -> throw new IllegalArgumentException(call.operation.getClass() + " has no single response");
@@ -356,36 +359,29 @@ public final class RequestProcessor {
         });
     }
 
-    /** A large response is opened on the pool that reads it. Only the opening is timed, because the rest depends on the client. */
-    private CompletableFuture<ResponseBody> read(Query query, Call call, boolean onListPool) {
-        boolean isRange = query instanceof Range || query instanceof ReadOnlyTxn;
+    /** Sending a large response is not timed, because that depends on the client. */
+    private CompletableFuture<ResponseBody> read(Query query, Call call) {
         var clock = call.state().clock();
         long startNanos = clock.nanoTime();
         var permissions = call.permissions();
-        Optional<ResponseBody> body;
+        Operation.Result result = null;
         try {
-            body = member.state().read(state -> {
-                var result = query.read(state, permissions);
-                var deferred = result.deferred();
-                if (deferred == null) return Optional.of(call.body(result.response()));
-                if (onListPool) return Optional.of(StoredBody.of(deferred.open(call.memory(Budget.REPLIES)), call));
-                return deferred.isSmall() ? Optional.of(call.body(deferred.readAll())) : Optional.empty();
-            });
-        } catch (RuntimeException e) {
-            if (isRange) metrics.recordRange(false, clock.nanoTime() - startNanos);
-            throw e;
+            result = member.state().read(state -> query.read(state, permissions).readIfSmall());
+        } finally {
+            if (query instanceof Range || query instanceof ReadOnlyTxn)
+                metrics.recordRange(result != null, clock.nanoTime() - startNanos);
         }
-        if (body.isEmpty())
-            return Stages.on(member.listExecutor(), () -> {
-                call.requireWaitingClient();
-                return read(query, call, true);
-            });
-        if (((AuthChecks) permissions).auth() != member.state().auth()) { // spec A-24
-            body.get().close();
-            return read(query, call, onListPool);
-        }
-        if (isRange) metrics.recordRange(true, clock.nanoTime() - startNanos);
-        return CompletableFuture.completedFuture(body.get());
+        if (call.permissions() != permissions) return read(query, call); // spec A-24
+        var large = result.deferred();
+        if (large == null) return CompletableFuture.completedFuture(call.body(result.response()));
+        return Stages.on(member.listExecutor(), () -> {
+            call.requireWaitingClient();
+            try {
+                return CompletableFuture.completedFuture(StoredBody.of(large.open(call.memory(Budget.REPLIES)), call));
+            } catch (ReadCompactedException whileQueued) {
+                return read(query, call);
+            }
+        });
     }
 
     /** Returns the counters of a method. Calling it at startup makes them appear before the first call (spec OP-80). */

@@ -4,7 +4,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.persistence.state.cluster.MembershipView;
+import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Membership;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.SortedSet;
 final class LivenessAnnouncer {
     private final PeerTransport peers;
     private final PeerConnections connections;
-    private final MembershipView members;
+    private final StateMachine state;
     private final long self;
     private final ServerVersion version;
     private final int periodTicks;
@@ -30,7 +30,7 @@ final class LivenessAnnouncer {
         var config = dependencies.raft();
         this.peers = dependencies.peers();
         this.connections = dependencies.connections();
-        this.members = dependencies.state().members();
+        this.state = dependencies.state();
         this.self = config.self();
         this.version = ServerVersion.parse(dependencies.config().serverVersion());
         this.periodTicks = Math.max(1, config.electionTicks() / 2);
@@ -41,7 +41,7 @@ final class LivenessAnnouncer {
     void tick(RaftStatus status, Membership membership) {
         if (++ticks < periodTicks) return;
         ticks = 0;
-        var localMember = members.find(self);
+        var localMember = state.members().find(self);
         List<String> urls = localMember == null ? List.of() : localMember.getPeerURLsList();
         announce(membership.voters(), status.isLeader(), urls);
         announce(membership.learners(), status.isLeader(), urls);

@@ -76,6 +76,8 @@ class LostDiskTest {
     void addedMemberLosesFirstDisk_isReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
             cluster.awaitAll(
+                    "disks are registered", m -> m.api().state().members().allows(Feature.EXTENSIONS));
+            cluster.awaitAll(
                     "added members await their disks",
                     m -> m.api().state().members().allows(Feature.EXTENSIONS));
             var asked = cluster.leader();

@@ -1,11 +1,10 @@
 package io.actd.grpc.call;
 
+import io.actd.actors.request.Caller;
 import io.actd.actors.request.ResponseBody;
 import io.actd.persistence.environment.MemoryBudgets;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -25,21 +24,13 @@ public final class Exchanges {
     public static final AttributeKey<MemoryBudgets> MEMORY = AttributeKey.create("memory", MemoryBudgets.class);
 
     /** The request attribute that tells when the exchange ends. */
-    public static final AttributeKey<Lifetime> LIFETIME = AttributeKey.create("lifetime", Lifetime.class);
+    public static final AttributeKey<Caller.Lifetime> LIFETIME = AttributeKey.create("lifetime", Caller.Lifetime.class);
 
     /**
      * The response attribute that frees its memory. The connection runs it once it has sent or dropped the bytes, or accounts for
      * them itself.
      */
     public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
-
-    /**
-     * The end of an exchange.
-     *
-     * @param cancelled completes if the client goes away before there is a response
-     * @param closed completes when the response has been sent or the client has gone
-     */
-    public record Lifetime(CompletableFuture<Done> cancelled, CompletableFuture<Done> closed) {}
 
     private Exchanges() {}
 

@@ -76,9 +76,8 @@ public final class Metadata {
         var origin = new Caller.Origin(
                 address.orElse(null),
                 request.getAttribute(Exchanges.MEMORY).orElse(null),
-                request.getAttribute(Exchanges.LIFETIME)
-                        .map(Exchanges.Lifetime::cancelled)
-                        .orElse(null));
+                request.getAttribute(Exchanges.LIFETIME).orElse(null));
+
         if (credential != null && credential.startsWith(BEARER))
             credential = credential.substring(BEARER.length()); // spec A-18
         return new Caller(

@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import io.actd.actors.request.Caller;
 import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.Limit;
 import io.actd.grpc.call.Exchanges;
@@ -60,8 +61,7 @@ abstract class Exchange {
     final ClientConnection connection;
     final RequestBody body;
 
-    private final Exchanges.Lifetime lifetime =
-            new Exchanges.Lifetime(new CompletableFuture<>(), new CompletableFuture<>());
+    private final Caller.Lifetime lifetime = new Caller.Lifetime(new CompletableFuture<>(), new CompletableFuture<>());
 
     /** Charged to the connection's memory. The only field that the thread of the stream uses. */
     private final AtomicInteger writeAheadBytes = new AtomicInteger();

@@ -220,6 +220,14 @@ class Http1Test {
     }
 
     @Test
+    void clientClosesItsSideWhileItsWorkIsQueued_getsTheResponse() throws IOException {
+        send("POST /v3/actd/usage HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}");
+        socket.shutdownOutput();
+        var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        assertTrue(response.contains("revision"), response);
+    }
+
+    @Test
     void incompleteHeadOfShortFields_countsTheirObjects() throws Exception {
         send("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1000));
         var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);

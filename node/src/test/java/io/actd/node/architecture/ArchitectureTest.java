@@ -154,6 +154,19 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
+    /** An adapter decodes and encodes. It reaches the member only through the request processor. */
+    @Test
+    void grpcApi_doesNotUseTheStoreOrTheStateMachine() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.actd.grpc..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        ".*\\.(MvccStore|StateMachine|ReadApi|ProposalApi)|io\\.actd\\.persistence\\.(range|backend)\\..*")
+                .check(SERVER);
+    }
+
     /** The code that the simulation runs, which must be deterministic. */
     private static DescribedPredicate<JavaClass> simulated() {
         return JavaClass.Predicates.resideInAnyPackage(RAFT, PERSISTENCE, ACTORS)

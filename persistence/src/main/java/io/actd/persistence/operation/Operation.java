@@ -187,5 +187,10 @@ public interface Operation {
         public static Result of(DeferredResponse response) {
             return new Result(response.skeleton(), response, null);
         }
+
+        /** Returns the result with its key-values in the response, unless they must be streamed. Blocking I/O. */
+        public Result readIfSmall() {
+            return deferred != null && deferred.isSmall() ? new Result(deferred.readAll(), null, events) : this;
+        }
     }
 }

@@ -110,7 +110,7 @@ final class AppliedState implements State {
     }
 
     Permissions permissions(AuthInfo user) {
-        return new AuthChecks(auth.current(), () -> user, leases, false);
+        return new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
     }
 
     @Override

@@ -13,10 +13,9 @@ import io.actd.persistence.state.auth.AuthState;
 import io.actd.persistence.state.auth.SimpleTokens;
 import io.actd.persistence.state.cluster.ConfChangeEvaluator;
 import io.actd.persistence.state.cluster.ConfChanges;
-import io.actd.persistence.state.cluster.CurrentMembershipView;
 import io.actd.persistence.state.cluster.MembershipView;
 import io.actd.persistence.state.cluster.V2Entry;
-import io.actd.persistence.state.deduplication.RequestView;
+import io.actd.persistence.state.deduplication.RequestDeduplicator;
 import io.actd.persistence.state.lease.LeaseView;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -67,7 +66,6 @@ public final class StateMachine implements AutoCloseable {
     private final Options options;
     private final ResponseHeaders headers;
     private final CurrentState current;
-    private final MembershipView members;
 
     private final StoreMaintenance maintenance;
 
@@ -76,7 +74,6 @@ public final class StateMachine implements AutoCloseable {
         this.options = options;
         this.headers = headers;
         this.current = new CurrentState(initial);
-        this.members = new CurrentMembershipView(() -> current.get().cluster);
 
         this.maintenance = new StoreMaintenance(current, headers);
 
@@ -255,7 +252,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns the {@code unix_millis} for a command that is proposed now: 0 until all members know that field. */
     public long proposalMillis() {
-        return proposalMillis(members.version());
+        return proposalMillis(members().version());
     }
 
     /** Like {@link #proposalMillis()}, for a cluster whose members all support this version. */
@@ -305,9 +302,9 @@ public final class StateMachine implements AutoCloseable {
         return current.get().leases;
     }
 
-    /** Returns a view that always shows the current members, so callers may keep it. */
+    /** Returns the members of the current store. Do not keep the result. */
     public MembershipView members() {
-        return members;
+        return current.get().cluster;
     }
 
     /** Returns the alarms of the current store. Do not keep the result. */
@@ -321,7 +318,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Returns the results that the current store keeps for retries. Do not keep the result. */
-    public RequestView requests() {
+    public RequestDeduplicator requests() {
         return current.get().requests;
     }
 

@@ -28,10 +28,9 @@ public record ElectionLeader(LeaderRequest request, boolean required) implements
         caller.requireRead(WaitQueues.keyRange(request.getName()));
     }
 
-    /** Any number of keys may lie under the name. */
     @Override
     public Cost cost(State state) {
-        return Cost.SCAN;
+        return WaitQueues.isShort(request.getName(), state) ? Cost.LOOKUP : Cost.SCAN;
     }
 
     @Override

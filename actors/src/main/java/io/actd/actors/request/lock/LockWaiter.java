@@ -5,15 +5,12 @@ import io.actd.actors.request.Call;
 import io.actd.actors.request.CallBudget;
 import io.actd.actors.request.RpcException;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.state.kv.Txn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.TxnResponse;
 import java.util.List;
@@ -51,8 +48,6 @@ final class LockWaiter {
      * @param header the header of the read that confirmed it, or of the transaction if there was no older key to wait for
      */
     record Acquired(QueueEntry entry, ResponseHeader header) {}
-
-    private static final int SHORT_QUEUE_KEYS = 64;
 
     /** Heap that a waiter and its watches use, apart from keys and values. */
     private static final long WAITER_BYTES = 6 << 10;
@@ -92,7 +87,7 @@ final class LockWaiter {
 
     private CompletionStage<Acquired> join(long lease, @Nullable ByteString value) {
         return WaitQueues.withLease(lease, call, granted -> call.execute(
-                                enqueue(name, granted, value == null ? ByteString.EMPTY : value), TxnResponse.class)
+                                enqueue(granted, value == null ? ByteString.EMPTY : value), TxnResponse.class)
                         .thenApply(response -> toEntry(WaitQueues.key(name, granted), granted, response)))
                 .thenCompose(entry -> value == null || entry.value() == null || value.equals(entry.value())
                         ? CompletableFuture.completedStage(entry)
@@ -102,32 +97,26 @@ final class LockWaiter {
 
     /** Runs on the applier's thread, which must not scan a long queue. */
     private CompletionStage<Acquired> waitInQueue(QueueEntry entry) {
-        var store = call.member().state().store();
-        long shortQueueBytes = (long) SHORT_QUEUE_KEYS * MvccStore.MIN_KEY_COST_BYTES;
-        if (store.readCost(WaitQueues.keyRange(name), ReadRevision.of(store.revision()), 0, shortQueueBytes)
-                        .bytes()
-                <= shortQueueBytes) return waitForPredecessor(entry, false);
+        if (WaitQueues.isShort(name, call.state())) return waitForPredecessor(entry, false);
         return CompletableFuture.completedStage(entry)
                 .thenComposeAsync(
                         same -> waitForPredecessor(entry, false), call.member().blockingExecutor());
     }
 
     /** Returns the command that creates the key of a lease in the queue, or reads it if it exists. */
-    static Txn enqueue(ByteString name, long lease, ByteString value) {
+    private Txn enqueue(long lease, ByteString value) {
         var key = WaitQueues.key(name, lease);
-        var all = WaitQueues.keyRange(name);
-        // The second range is only a permission check: a waiter must be allowed to read all keys of the queue.
-        var txn = WaitQueues.putIfCreatedAt(0, key, value, lease).request().toBuilder()
-                .addFailure(range(RangeRequest.newBuilder().setKey(key)))
-                .addFailure(range(RangeRequest.newBuilder()
-                        .setKey(all.key())
-                        .setRangeEnd(all.end())
-                        .setCountOnly(true)));
-        return new Txn(txn.build());
-    }
 
-    private static RequestOp range(RangeRequest.Builder range) {
-        return RequestOp.newBuilder().setRequestRange(range).build();
+        var txn = WaitQueues.putIfCreatedAt(0, key, value, lease).request().toBuilder();
+        txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
+        // Only a permission check in the log's order: a waiter must be allowed to read all keys of the queue.
+        var all = WaitQueues.keyRange(name);
+        txn.addFailureBuilder()
+                .getRequestRangeBuilder()
+                .setKey(all.key())
+                .setRangeEnd(all.end())
+                .setCountOnly(true);
+        return new Txn(txn.build());
     }
 
     private static QueueEntry toEntry(ByteString key, long lease, TxnResponse response) {

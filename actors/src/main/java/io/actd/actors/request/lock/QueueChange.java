@@ -3,6 +3,7 @@ package io.actd.actors.request.lock;
 import com.google.protobuf.ByteString;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
@@ -42,6 +43,12 @@ public interface QueueChange extends Procedure {
         return Policy.write(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
     }
 
+    /** The command that puts the key also checks the other keys of the lease. */
+    private static void requireQueueAccess(Permissions caller, ByteString name, long lease) {
+        caller.requireRead(WaitQueues.keyRange(name));
+        caller.requireWrite(KeyRange.of(WaitQueues.key(name, lease), ByteString.EMPTY));
+    }
+
     private static void requireLeader(boolean present, LeaderKey leader) {
         if (!present) throw WaitQueues.failure("\"leader\" field must be provided");
         EtcdError.KEY_NOT_PROVIDED.throwIf(leader.getKey().isEmpty());
@@ -60,8 +67,7 @@ public interface QueueChange extends Procedure {
 
         @Override
         public void authorize(Permissions caller, State state) {
-            LockWaiter.enqueue(request.getName(), request.getLease(), ByteString.EMPTY)
-                    .authorize(caller, state);
+            requireQueueAccess(caller, request.getName(), request.getLease());
         }
 
         @Override
@@ -117,8 +123,7 @@ public interface QueueChange extends Procedure {
 
         @Override
         public void authorize(Permissions caller, State state) {
-            LockWaiter.enqueue(request.getName(), request.getLease(), ByteString.EMPTY)
-                    .authorize(caller, state);
+            requireQueueAccess(caller, request.getName(), request.getLease());
         }
 
         @Override
@@ -154,7 +159,7 @@ public interface QueueChange extends Procedure {
 
         @Override
         public void authorize(Permissions caller, State state) {
-            put(request.getLeader().getLease()).authorize(caller, state);
+            put(0).authorize(caller, state);
         }
 
         @Override

@@ -6,6 +6,9 @@ import io.actd.actors.request.Call;
 import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.RpcException;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.operation.State;
 import io.actd.persistence.state.kv.Txn;
 import io.actd.persistence.state.lease.LeaseGrant;
 import io.actd.persistence.state.lease.LeaseRevoke;
@@ -29,6 +32,8 @@ final class WaitQueues {
     /** TTL of a lease that the server grants on the caller's behalf (spec LK-2). */
     private static final long LEASE_TTL_SECONDS = 60;
 
+    private static final long SHORT_QUEUE_BYTES = 64L * MvccStore.MIN_KEY_COST_BYTES;
+
     private WaitQueues() {}
 
     /** Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and continues. */
@@ -39,6 +44,12 @@ final class WaitQueues {
     /** The range of all keys under a name, including those that were not written by a lock (spec LK-10). */
     static KeyRange keyRange(ByteString name) {
         return KeyRange.of(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
+    }
+
+    /** Whether the queue may be searched on any thread. Any number of keys may lie under a name. */
+    static boolean isShort(ByteString name, State state) {
+        var now = ReadRevision.of(state.store().revision());
+        return state.store().readCost(keyRange(name), now, 0, SHORT_QUEUE_BYTES).bytes() <= SHORT_QUEUE_BYTES;
     }
 
     /** Spec LK-1. */
@@ -60,7 +71,8 @@ final class WaitQueues {
     }
 
     private static <T> CompletionStage<T> revoke(long leaseId, Call call, RpcException failure) {
-        if (failure.status().code() == EtcdError.TIMEOUT.code()) throw failure; // the write may still be applied
+        if (failure.status().code() == EtcdError.TIMEOUT.code() || failure.is(EtcdError.DEADLINE_EXCEEDED))
+            throw failure; // the write may still be applied
         var revoke =
                 new LeaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
         return call.execute(revoke, Message.class).handle((revoked, ignored) -> {

@@ -1,5 +1,6 @@
 package io.actd.persistence.state.auth;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.AuthInfo;
@@ -15,10 +16,19 @@ import java.util.function.Supplier;
  *
  * @param caller is asked only if a check needs it, and throws if the caller's token is invalid
  * @param leases provides the keys of a lease, which determine who may use it
- * @param bypassesLog whether the request is a read, which also rejects an auth revision newer than this member's (spec A-24)
  */
-public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView leases, boolean bypassesLog)
+public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView leases, Mode mode)
         implements Permissions {
+    private static final int PRELIMINARY_LEASE_KEYS = 8;
+
+    /** How strict the checks are. */
+    public enum Mode {
+        /** For a command that the applier checks again: looks only at the first keys of a lease, so that it is quick. */
+        PRELIMINARY,
+        FULL,
+        /** For a read of keys, which also rejects an auth revision newer than this member's (spec A-24). */
+        CURRENT_REVISION
+    }
 
     @Override
     public AuthInfo identity() {
@@ -44,7 +54,7 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView le
     public void requireRead(KeyRange range) {
         var identity = identity();
         RequestException.throwIfError(auth.checkRead(identity, range.key(), range.end()));
-        EtcdError.AUTH_OLD_REVISION.throwIf(bypassesLog
+        EtcdError.AUTH_OLD_REVISION.throwIf(mode == Mode.CURRENT_REVISION
                 && auth.enabled()
                 && identity.authRevision() != auth.revision()
                 && !identity.equals(AuthInfo.MEMBER));
@@ -67,7 +77,8 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView le
 
     private void requireKeysOf(long leaseId, Consumer<KeyRange> check) {
         if (isRoot()) return;
-        for (var key : leases.keysOf(leaseId)) check.accept(KeyRange.of(key, ByteString.EMPTY));
+        int limit = mode == Mode.PRELIMINARY ? PRELIMINARY_LEASE_KEYS : Integer.MAX_VALUE;
+        for (var key : Iterables.limit(leases.keysOf(leaseId), limit)) check.accept(KeyRange.of(key, ByteString.EMPTY));
         requireUser();
     }
 }

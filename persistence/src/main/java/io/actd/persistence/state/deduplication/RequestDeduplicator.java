@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Executes a command with a request ID at most once, and gives each retry the original result (thesis §6.3). Unlike the
  * thesis, it needs no sessions, because an ID has a creation time: see {@link RequestTable}.
  */
-public final class RequestDeduplicator implements RequestView {
+public final class RequestDeduplicator {
     private final RequestTable table;
     private final MvccStore store;
     private final AuthTable auth;
@@ -83,7 +83,7 @@ public final class RequestDeduplicator implements RequestView {
         return new RequestException(error, detail);
     }
 
-    @Override
+    /** Returns whether a result is kept for the command's user and request ID. Thread-safe; blocking I/O. */
     public boolean hasResult(InternalRaftRequest command) {
         var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
         if (fingerprint == null) return false;
@@ -91,17 +91,17 @@ public final class RequestDeduplicator implements RequestView {
         return kept != null && ByteBuffer.wrap(kept).getLong() == fingerprint.request();
     }
 
-    @Override
+    /** Returns the size of the kept results, in bytes. */
     public long sizeBytes() {
         return table.sizeBytes();
     }
 
-    @Override
+    /** Returns the number of retries that got a kept result since the store was loaded. */
     public long replays() {
         return replays.sum();
     }
 
-    @Override
+    /** Returns the number of IDs that were too old, in the future or reused since the store was loaded. */
     public long rejections() {
         return rejections.sum();
     }

@@ -81,7 +81,8 @@ public record Changes(ChangesRequest request) implements Query {
                     .setUnixMillis(
                             RevisionTimes.of(state).millisOf(event.getKv().getModRevision())));
         }
-        if (state.store().compactedRevision() > compacted) throw new ReadCompactedException(compacted);
+        if (after.compareTo(Position.endOf(state.store().compactedRevision())) < 0)
+            throw new ReadCompactedException(compacted);
         var last = page.last();
         if (last != null) {
             var token = ByteBuffer.allocate(TOKEN_BYTES).putLong(last.main()).putInt(last.sub());

@@ -48,12 +48,14 @@ final class KvChecks {
 
     private static void checkOptions(LeaseTable leases, TxnReadView before, List<RequestOp> ops, PutOptions options) {
         EtcdError.LEASE_TTL_TOO_LARGE.throwIf(options.getTtlSeconds() > LeaseGrant.MAX_TTL_SECONDS);
-        for (var op : ops) {
-            if (!op.hasRequestPut()) continue;
-            EtcdError.SEQUENTIAL_KEY_EXISTS.throwIf(options.getSequential()
-                    && before.modRevision(op.getRequestPut().getKey()) != 0);
-            EtcdError.LEASE_EXISTS.throwIf(options.getTtlSeconds() > 0 && leases.exists(options.getLeaseId()));
-        }
+        var puts = ops.stream()
+                .filter(RequestOp::hasRequestPut)
+                .map(RequestOp::getRequestPut)
+                .toList();
+        for (var put : puts)
+            EtcdError.SEQUENTIAL_KEY_EXISTS.throwIf(options.getSequential() && before.modRevision(put.getKey()) != 0);
+        EtcdError.LEASE_EXISTS.throwIf(
+                !puts.isEmpty() && options.getTtlSeconds() > 0 && leases.exists(options.getLeaseId()));
     }
 
     /**

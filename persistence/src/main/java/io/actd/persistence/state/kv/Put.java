@@ -51,7 +51,8 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     public void authorize(Permissions caller, State state) {
         var key = KeyRange.of(withFinalKey(state).getKey(), ByteString.EMPTY);
         caller.requireWrite(key);
-        if (request.getLease() != 0) caller.requireLeaseWrite(request.getLease());
+        long lease = options.getTtlSeconds() > 0 ? options.getLeaseId() : request.getLease();
+        if (lease != 0) caller.requireLeaseWrite(lease);
         if (request.getPrevKv()) caller.requireRead(key);
     }
 

@@ -78,8 +78,8 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
         var txn = withFinalKeys(state.store().revision() + 1);
         for (var compare : txn.getCompareList())
             caller.requireRead(KeyRange.of(compare.getKey(), compare.getRangeEnd()));
-        for (var op : bothBranches(txn))
-            operation(op, PutOptions.getDefaultInstance()).authorize(caller, state);
+        var named = options.toBuilder().clearSequential().build();
+        for (var op : bothBranches(txn)) operation(op, named).authorize(caller, state);
     }
 
     private static Operation operation(RequestOp op, PutOptions options) {
