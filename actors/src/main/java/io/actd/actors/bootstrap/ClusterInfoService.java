@@ -9,7 +9,6 @@ import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.api.Member;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -80,28 +79,19 @@ public final class ClusterInfoService {
         var version = table.version();
         var incarnation = member.disk().incarnation();
         var members = table.all();
-        var disks = table.disks();
+        var disks = new HashMap<>(incarnation.initialDisks());
+        disks.putAll(table.disks());
         // While the applier replaces a member, the table may list it without its disk.
         if (members.stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
             return new Starting(member.clusterId(), incarnation);
         var cluster = new ClusterDescription(
-                member.clusterId(),
-                version == null ? "" : version.toString(),
-                members,
-                incarnation,
-                disks(incarnation.initialDisks(), disks));
+                member.clusterId(), version == null ? "" : version.toString(), members, incarnation, disks);
         return new Described(
                 cluster,
                 table.wasRemoved(subjectId),
                 table.wasRemoved(replacement),
                 member.status().hasLeader(),
                 uptimeSeconds);
-    }
-
-    private static Map<Long, Long> disks(Map<Long, Long> initialMembers, Map<Long, Long> later) {
-        var disks = new HashMap<>(initialMembers);
-        disks.putAll(later);
-        return disks;
     }
 
     /**

@@ -77,7 +77,7 @@ final class LeaseRequestHandler {
         } else {
             leases.renew(lease, leadership.nowMillis());
             metrics.leaseRenewed();
-            responses.sendRenewed(keepAlive, lease.ttlSeconds);
+            responses.sendKeepAlive(keepAlive, lease.ttlSeconds);
         }
     }
 

@@ -20,17 +20,13 @@ final class LeaseResponses {
         return member.state().store().revision();
     }
 
-    /** Spec L-10: reports the granted TTL, not the remaining one. */
-    void sendRenewed(PendingKeepAlive keepAlive, long ttlSeconds) {
-        sendKeepAlive(keepAlive, ttlSeconds);
-    }
-
     /** Spec L-11: reports TTL 0 instead of an error, so the stream stays open. */
     void sendNotFound(PendingKeepAlive keepAlive) {
         sendKeepAlive(keepAlive, 0);
     }
 
-    private void sendKeepAlive(PendingKeepAlive keepAlive, long ttlSeconds) {
+    /** Spec L-10: reports the granted TTL, not the remaining one. */
+    void sendKeepAlive(PendingKeepAlive keepAlive, long ttlSeconds) {
         keepAlive
                 .reply()
                 .complete(Outcome.success(LeaseKeepAliveResponse.newBuilder()

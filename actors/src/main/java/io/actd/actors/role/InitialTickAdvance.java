@@ -3,7 +3,6 @@ package io.actd.actors.role;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.raft.Membership;
-import java.util.SortedSet;
 import org.slf4j.Logger;
 
 /**
@@ -51,20 +50,12 @@ final class InitialTickAdvance {
     int ticksToSkip(RaftStatus status, Membership membership) {
         if (ticksLeft == 0) return 0;
         ticksLeft = status.hasLeader() ? 0 : ticksLeft - 1;
-        if (status.hasLeader() || connected(membership.voters()) < MIN_PEERS) return 0;
+        if (status.hasLeader() || connections.countConnected(membership.voters(), 0) < MIN_PEERS) return 0;
         ticksLeft = 0;
         log.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(self))
                 .addKeyValue("forward-ticks", advanceTicks)
                 .log("initialized peer connections; fast-forwarding election ticks");
         return advanceTicks;
-    }
-
-    private int connected(SortedSet<Long> voters) {
-        int connected = 0;
-        for (long voter : voters) {
-            if (voter != self && connections.isConnected(voter)) connected++;
-        }
-        return connected;
     }
 }
