@@ -1,42 +1,37 @@
 package io.actd.simulation;
 
-import com.google.protobuf.ByteString;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
-import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Prober;
-import io.actd.simulation.client.Recorder;
 import io.actd.simulation.cluster.Host;
-import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * The checks that run after all faults have healed: every member accepts a write, all members apply the same entries,
- * and their KV hashes are equal.
+ * their KV hashes are equal, and they hold no memory for calls that have ended.
  */
 final class FinalChecks {
-    private final List<Host> hosts;
-    private final List<Prober> probers = new ArrayList<>();
+    /** The budgets that only calls in progress use. */
+    private static final List<Budget> TRANSIENT =
+            List.of(Budget.CALLS, Budget.OPEN_CALLS, Budget.PROPOSALS, Budget.REPLIES, Budget.WATCHES, Budget.WATCHERS);
 
-    FinalChecks(Plan plan, List<Host> hosts, Recorder recorder, RunQueue queue, SplittableRandom random) {
-        this.hosts = hosts.stream().filter(Host::isInService).toList();
-        for (var host : this.hosts) {
-            var put = PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("last"))
-                    .setValue(ByteString.copyFromUtf8("of " + host.name()));
-            probers.add(
-                    new Prober(plan.clients().kvClients() + 100, host, put.build(), recorder, queue, random.split()));
-        }
+    private final List<Host> hosts;
+    private final List<Prober> probers;
+
+    FinalChecks(Client.Context context) {
+        this.hosts = context.hosts().stream().filter(Host::isInService).toList();
+        this.probers = hosts.stream().map(context::pinnedTo).map(Prober::new).toList();
     }
 
     void start() {
@@ -89,6 +84,19 @@ final class FinalChecks {
             if (first == null) first = hash;
             else if (hash.getHash() != first.getHash() && hash.getCompactRevision() == first.getCompactRevision())
                 violations.add("HASH of " + host.name() + " differs: " + hash + " from " + first);
+        }
+        return violations;
+    }
+
+    /** Returns a violation for each transient budget that is in use, or was released twice. */
+    List<String> unreleasedMemory() {
+        var violations = new ArrayList<String>();
+        for (var host : hosts) {
+            var api = host.api();
+            for (var budget : TRANSIENT) {
+                long bytes = api == null ? 0 : api.memory().of(budget).usedBytes();
+                if (bytes != 0) violations.add("MEMORY_RELEASED " + host.name() + " holds " + bytes + " in " + budget);
+            }
         }
         return violations;
     }

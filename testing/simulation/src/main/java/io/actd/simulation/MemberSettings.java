@@ -8,8 +8,8 @@ import java.util.List;
 
 /** The configuration of simulated members: mostly the defaults, but with values that make rare events frequent. */
 public final class MemberSettings {
-    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-    static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
     private static final long CLUSTER_ID = 0x48276a8f75b6a87L;
 

@@ -8,11 +8,13 @@ import io.actd.simulation.check.CoverageCounters;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.check.RaftInvariants;
 import io.actd.simulation.check.StabilityTracker;
+import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Compactor;
 import io.actd.simulation.client.ExpiringPutClient;
 import io.actd.simulation.client.KvClient;
 import io.actd.simulation.client.LeaseClient;
 import io.actd.simulation.client.LivenessChecker;
+import io.actd.simulation.client.LockClient;
 import io.actd.simulation.client.PermissionClient;
 import io.actd.simulation.client.QuotaClient;
 import io.actd.simulation.client.Recorder;
@@ -42,6 +44,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +55,7 @@ public final class Simulation {
     /** The minimum number of calls in a window of the linearizability check. */
     private static final int MIN_WINDOW_OPERATIONS = 20;
 
-    private static final int FIRST_LEASE_CLIENT_ID = 50;
-    private static final int EXPIRING_PUT_CLIENT_ID = 69;
-    private static final int FIRST_PINNED_CLIENT_ID = 70;
+    private static final int LOCK_CLIENTS = 3;
     private static final KvClient.Pacing PINNED_CLIENT_PACING = new KvClient.Pacing(200_000_000, 20, 200_000_000);
 
     private static final Duration MINORITY_FAULT_DURATION = LivenessChecker.MAJORITY_RECOVERY_TIMEOUT.plusSeconds(5);
@@ -169,7 +170,7 @@ public final class Simulation {
         long slowNanos = Math.max(0, liveness.slowUntilNanos() - healedNanos);
         if (!runUntil(this::isRepaired, REPAIR_TIMEOUT.plusNanos(slowNanos)))
             reportViolation("LIVENESS a membership change or repair did not complete within " + REPAIR_TIMEOUT);
-        var finalChecks = new FinalChecks(plan, hosts, recorder, queue, random.split());
+        var finalChecks = new FinalChecks(load.context);
         finalChecks.start();
         runUntil(() -> load.isDone(finalChecks), CONVERGENCE_TIMEOUT);
         long quietNanos = queue.now() - healedNanos;
@@ -180,6 +181,8 @@ public final class Simulation {
         load.watches.stop();
         var history = ExpiringPuts.resolve(
                 new History(recorder.operations(), log, recorder.watches(), recorder.expirableLeases()));
+        if (!runUntil(() -> finalChecks.unreleasedMemory().isEmpty(), CONVERGENCE_TIMEOUT))
+            violations.addAll(finalChecks.unreleasedMemory());
         if (checksEnabled && violations.isEmpty()) check(history);
         return new Report(
                 trace.hash(),
@@ -209,6 +212,11 @@ public final class Simulation {
         majority.forEach(load::addPinnedClient);
         runFor(MINORITY_FAULT_DURATION);
         return liveness.endMajorityCheck();
+    }
+
+    /** Selects one in {@code modulus} of the plans that are no scenario. */
+    private boolean isMixedSeed(int remainder, int modulus) {
+        return plan.scenario().isEmpty() && Math.floorMod(plan.seed(), modulus) == remainder;
     }
 
     private boolean isRepaired() {
@@ -244,6 +252,7 @@ public final class Simulation {
     private Map<CoverageEvent, Long> coverage(History history) {
         if (!checksEnabled) return Map.of();
         var coverage = CoverageCounters.of(history, recorder.leases());
+        coverage.putAll(recorder.coverage());
         invariants.addTo(coverage);
         return coverage;
     }
@@ -284,6 +293,7 @@ public final class Simulation {
                 case LYING_DISKS -> host.disk().ignoreSync();
                 case NO_IDENTITIES -> host.ignoreDiskIdentity();
             }
+            if (isMixedSeed(4, 5)) host.useSmallBudgets();
             hosts.add(host);
         }
         hosts.subList(plan.members(), hosts.size()).forEach(Host::decommission);
@@ -370,79 +380,35 @@ public final class Simulation {
     // ---- clients
 
     private final class Clients {
-        private final List<KvClient> clients = new ArrayList<>();
-        private final List<LeaseClient> leaseClients = new ArrayList<>();
+        private final Client.Context context =
+                new Client.Context(hosts, recorder, queue, random.split(), Simulation.this::reportViolation);
+        private final List<Client> clients = new ArrayList<>();
         private final @Nullable PermissionClient permissionClient;
-        private final @Nullable QuotaClient quotaClient;
-        private final List<ExpiringPutClient> expiringPutClients = new ArrayList<>();
         private final WatchWorkload watches;
-        private final Compactor compactor;
-        private final @Nullable UndoClient undoClient;
 
         Clients() {
             var settings = plan.clients();
             var pacing = new KvClient.Pacing(settings.thinkNanos(), 20, settings.pauseNanos());
             for (int i = 0; i < settings.kvClients(); i++)
-                clients.add(new KvClient(
-                        i,
-                        hosts,
-                        recorder,
-                        liveness,
-                        queue,
-                        random.split(),
-                        settings.mix(),
-                        pacing,
-                        this::mayRetry,
-                        Simulation.this::reportViolation));
-            var leaseContext = LeaseClient.Context.of(
-                    hosts,
-                    recorder,
-                    queue,
-                    FaultGenerator.maxClockDrift(plan.faults()),
-                    MemberSettings.ELECTION_TIMEOUT.toNanos(),
-                    MemberSettings.LEASE_CHECKPOINT_INTERVAL.toNanos(),
-                    () -> Math.max(stability.stableSinceNanos(), liveness.slowUntilNanos()),
-                    Simulation.this::reportViolation);
+                clients.add(new KvClient(context, liveness, settings.mix(), pacing, this::mayRetry));
+            LongSupplier stableSince = () -> Math.max(stability.stableSinceNanos(), liveness.slowUntilNanos());
             for (int i = 0; i < settings.leaseClients(); i++)
-                leaseClients.add(new LeaseClient(FIRST_LEASE_CLIENT_ID + i, leaseContext, random.split()));
-            permissionClient = settings.permissionClient()
-                    ? new PermissionClient(
-                            FIRST_LEASE_CLIENT_ID - 1,
-                            hosts,
-                            recorder,
-                            queue,
-                            random.split(),
-                            Simulation.this::reportViolation)
-                    : null;
-            watches = new WatchWorkload(
-                    settings.watchStreams(), hosts, recorder, queue, random.split(), Simulation.this::reportViolation);
-            compactor = new Compactor(
-                    hosts, recorder, queue, random.split(), watches.log()::seenRevision, settings.compactEveryNanos());
-            boolean undoes = plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 2;
-            undoClient = undoes ? new UndoClient(hosts, recorder, queue, random.split()) : null;
-            quotaClient = plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 3
-                    ? new QuotaClient(
-                            FIRST_LEASE_CLIENT_ID - 5,
-                            hosts,
-                            recorder,
-                            queue,
-                            random.split(),
-                            Simulation.this::reportViolation)
-                    : null;
-            if (plan.scenario().isEmpty() && Math.floorMod(plan.seed(), 4) == 1)
-                expiringPutClients.add(
-                        new ExpiringPutClient(EXPIRING_PUT_CLIENT_ID, hosts, recorder, queue, random.split()));
+                clients.add(new LeaseClient(context, FaultGenerator.maxClockDrift(plan.faults()), stableSince));
+            permissionClient = settings.permissionClient() ? new PermissionClient(context) : null;
+            if (permissionClient != null) clients.add(permissionClient);
+            watches = new WatchWorkload(settings.watchStreams(), context);
+            clients.add(new Compactor(context, watches.log()::seenRevision, settings.compactEveryNanos()));
+            if (isMixedSeed(1, 4)) clients.add(new ExpiringPutClient(context));
+            if (isMixedSeed(2, 4)) clients.add(new UndoClient(context));
+            if (isMixedSeed(3, 4)) clients.add(new QuotaClient(context));
+            if (isMixedSeed(1, 3)) {
+                for (int i = 0; i < LOCK_CLIENTS; i++) clients.add(new LockClient(context));
+            }
         }
 
         void start() {
-            clients.forEach(KvClient::start);
-            leaseClients.forEach(LeaseClient::start);
-            expiringPutClients.forEach(ExpiringPutClient::start);
-            if (permissionClient != null) permissionClient.start();
-            if (quotaClient != null) quotaClient.start();
+            clients.forEach(Client::start);
             watches.start();
-            compactor.start();
-            if (undoClient != null) undoClient.start();
         }
 
         /** A request ID belongs to a user, so it does not protect a retry across {@code auth enable}. */
@@ -452,32 +418,15 @@ public final class Simulation {
 
         /** Starts another client, which calls only this host and makes no long pauses. */
         void addPinnedClient(Host host) {
-            int number = FIRST_PINNED_CLIENT_ID + hosts.indexOf(host);
             var mix = plan.clients().mix();
-            var client = new KvClient(
-                    number,
-                    List.of(host),
-                    recorder,
-                    liveness,
-                    queue,
-                    random.split(),
-                    mix,
-                    PINNED_CLIENT_PACING,
-                    this::mayRetry,
-                    Simulation.this::reportViolation);
+            var client = new KvClient(context.pinnedTo(host), liveness, mix, PINNED_CLIENT_PACING, this::mayRetry);
             clients.add(client);
             client.start();
         }
 
         void stop() {
-            clients.forEach(KvClient::stop);
-            leaseClients.forEach(LeaseClient::stop);
-            expiringPutClients.forEach(ExpiringPutClient::stop);
-            if (permissionClient != null) permissionClient.stop();
-            if (quotaClient != null) quotaClient.stop();
+            clients.forEach(Client::stop);
             watches.stopCancelling();
-            compactor.stop();
-            if (undoClient != null) undoClient.stop();
         }
 
         /**
@@ -486,13 +435,7 @@ public final class Simulation {
          */
         boolean isDone(FinalChecks finalChecks) {
             return finalChecks.hasConverged(watches.log().seenRevision())
-                    && compactor.isIdle()
-                    && (undoClient == null || undoClient.isIdle())
-                    && clients.stream().allMatch(KvClient::isIdle)
-                    && leaseClients.stream().allMatch(LeaseClient::isIdle)
-                    && expiringPutClients.stream().allMatch(ExpiringPutClient::isIdle)
-                    && (permissionClient == null || permissionClient.isIdle())
-                    && (quotaClient == null || quotaClient.isIdle())
+                    && clients.stream().allMatch(Client::isIdle)
                     && watches.livenessViolations().isEmpty();
         }
     }

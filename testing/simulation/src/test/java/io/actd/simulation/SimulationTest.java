@@ -3,6 +3,7 @@ package io.actd.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.fault.Fault;
 import io.actd.simulation.fault.Nemesis;
 import io.actd.simulation.runner.Failure;
@@ -78,6 +79,11 @@ class SimulationTest {
 
         assertNoneFailed(summary);
         assertEquals(6, summary.seeds());
+        for (var event : List.of(
+                CoverageEvent.CALL_SHED,
+                CoverageEvent.WRITE_DEDUPLICATED,
+                CoverageEvent.LOCK_CONTENDED,
+                CoverageEvent.RANGE_STREAMED)) assertTrue(summary.times(event) > 0, event + " never occurred");
     }
 
     @Test

@@ -14,6 +14,14 @@ public enum CoverageEvent {
     READ_SERVED,
     /** A serializable read succeeded. */
     SERIALIZABLE_READ_SERVED,
+    /** A streamed range succeeded. */
+    RANGE_STREAMED,
+    /** A member rejected a call with {@code too many requests}. */
+    CALL_SHED,
+    /** A write with a request ID succeeded a second time. */
+    WRITE_DEDUPLICATED,
+    /** A client held a lock for which another one waited. */
+    LOCK_CONTENDED,
     /** A transaction was rejected. */
     TXN_REJECTED,
     /** A compaction request succeeded. */

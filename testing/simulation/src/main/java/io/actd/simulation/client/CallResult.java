@@ -1,15 +1,25 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.protocol.EtcdError;
 
 /** The outcome of a call, as far as the client knows it. */
 public sealed interface CallResult {
+    /** Returns whether the member returned this error, with or without a detail. */
+    default boolean is(EtcdError error) {
+        return this instanceof Failure(var status) && (status.message() + ": ").startsWith(error.text() + ": ");
+    }
+
     /** The member executed the request. */
     record Success(Message response) implements CallResult {}
 
     /** The member returned an error; whether the request was executed depends on the error. */
-    record Failure(EtcdError error) implements CallResult {}
+    record Failure(GrpcStatus status) implements CallResult {
+        Failure(EtcdError error) {
+            this(GrpcStatus.of(error));
+        }
+    }
 
     /** No member was serving on the host, so the request was certainly not executed. */
     enum NotSent implements CallResult {

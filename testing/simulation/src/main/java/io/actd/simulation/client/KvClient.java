@@ -1,21 +1,25 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.protocol.RequestId;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeStreamResponse;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.HostClock;
-import io.actd.simulation.scheduler.RunQueue;
+import io.actd.simulation.cluster.RpcRequest;
 import io.actd.testkit.check.Operation;
-import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Sends one request at a time to a member, and switches to a random member after a failure. Clients with an
- * odd id give half of their writes a request ID and retry those, sometimes even after a response.
+ * odd id give half of their writes a request ID and retry those, sometimes even after a response. Some ranges are streamed.
  */
-public final class KvClient {
+public final class KvClient extends Client {
     /**
      * The request rate of a client.
      *
@@ -25,118 +29,86 @@ public final class KvClient {
      */
     public record Pacing(long thinkNanos, int burst, long pauseNanos) {}
 
-    private static final long TIMEOUT_NANOS = 3_000_000_000L;
-
     private static final int MAX_ATTEMPTS = 4;
 
-    private final int clientId;
-    private final List<Host> hosts;
-    private final Recorder recorder;
     private final LivenessChecker liveness;
-    private final RunQueue queue;
-    private final SplittableRandom random;
-    private final SimulatedRpc rpc;
     private final Workload workload;
     private final Pacing pacing;
     private final BooleanSupplier mayRetry;
-    private final Consumer<String> onViolation;
-    private int server;
+    private Host server;
     private long requestIds;
     private int remainingInBurst;
-    private boolean inFlight;
-    private boolean stopped;
 
-    /**
-     * Creates a stopped client that calls any of {@code hosts}; its id makes its values unique.
-     *
-     * @param mayRetry whether a write that begins now may have a request ID
-     */
+    /** @param mayRetry whether a write that begins now may have a request ID */
     public KvClient(
-            int clientId,
-            List<Host> hosts,
-            Recorder recorder,
-            LivenessChecker liveness,
-            RunQueue queue,
-            SplittableRandom random,
-            Workload.Mix mix,
-            Pacing pacing,
-            BooleanSupplier mayRetry,
-            Consumer<String> onViolation) {
+            Context context, LivenessChecker liveness, Workload.Mix mix, Pacing pacing, BooleanSupplier mayRetry) {
+        super(context, pacing.pauseNanos());
         this.mayRetry = mayRetry;
-        this.onViolation = onViolation;
-        this.clientId = clientId;
-        this.hosts = hosts;
-        this.recorder = recorder;
         this.liveness = liveness;
-        this.queue = queue;
-        this.random = random;
         this.pacing = pacing;
-        this.rpc = SimulatedRpc.of("c" + clientId, queue, random.split());
         this.workload = new Workload(clientId, mix, random.split());
-        this.server = random.nextInt(hosts.size());
+        this.server = context.randomHost(random);
     }
 
-    /** Schedules the next request. */
-    public void start() {
-        boolean pauses = remainingInBurst-- <= 0;
-        if (pauses) remainingInBurst = random.nextInt(pacing.burst());
-        rpc.process()
-                .after(random.nextLong(pauses ? pacing.pauseNanos() : pacing.thinkNanos()), "think", this::sendNext);
+    @Override
+    long nextPauseNanos() {
+        if (remainingInBurst-- > 0) return random.nextLong(pacing.thinkNanos());
+        remainingInBurst = random.nextInt(pacing.burst());
+        return super.nextPauseNanos();
     }
 
-    /** Sends no more requests. */
-    public void stop() {
-        stopped = true;
-    }
-
-    /** Returns whether no call is in flight. */
-    public boolean isIdle() {
-        return !inFlight;
-    }
-
-    private void sendNext() {
-        if (stopped) return;
-        inFlight = true;
-        var host = hosts.get(server);
-        Message request = workload.next();
-        long startNanos = queue.now();
-        if (clientId % 2 == 1 && random.nextBoolean() && mayRetry.getAsBoolean()) {
-            var id = new RequestId(HostClock.exactMillis(startNanos), clientId + "." + requestIds++);
-            var write = RetriedWrite.of(request, id, onViolation);
-            if (write != null) {
-                attempt(write, request, startNanos, 1);
-                return;
-            }
+    @Override
+    void runRound() {
+        var request = workload.next();
+        boolean reads =
+                request instanceof RangeRequest || (request instanceof TxnRequest txn && ReadOnlyTxn.accepts(txn));
+        if (request instanceof RangeRequest range && !range.getRangeEnd().isEmpty() && random.nextBoolean()) {
+            stream(range);
+        } else if (!reads && clientId % 2 == 1 && random.nextBoolean() && mayRetry.getAsBoolean()) {
+            long now = context.queue().now();
+            var id = HostClock.exactMillis(now) + "-" + clientId + "." + requestIds++;
+            var write = new RetriedWrite(new Call(server, now, CallResult.NotSent.INSTANCE), context);
+            attempt(RpcRequest.of(request).withId(id), write, 1);
+        } else {
+            callServer(RpcRequest.of(request), call -> finish(request, call));
         }
-        rpc.call(host, request, TIMEOUT_NANOS, result -> {
-            inFlight = false;
-            recorder.recordCall(clientId, host.name(), request, startNanos, result);
-            liveness.onCallCompleted(host, startNanos, result);
-            if (result instanceof CallResult.Success success)
-                workload.observeRevision(Operation.revision(success.response()));
-            else server = random.nextInt(hosts.size());
-            start();
+    }
+
+    private void stream(RangeRequest range) {
+        callServer(RpcRequest.of(RpcMethods.RANGE_STREAM, range), call -> {
+            var result = call.result();
+            if (result instanceof CallResult.Success(RangeStreamResponse chunks)) {
+                context.recorder().count(CoverageEvent.RANGE_STREAMED);
+                result = new CallResult.Success(chunks.getRangeResponse());
+            } else if (range.getRevision() == 0 && result.is(EtcdError.COMPACTED)) {
+                result = CallResult.Unknown.INSTANCE; // a compaction has passed the revision of the first chunk
+            }
+            finish(range, call.with(result));
         });
     }
 
-    private void attempt(RetriedWrite write, Message request, long firstNanos, int number) {
-        var host = hosts.get(server);
-        long startNanos = queue.now();
-        rpc.call(host, write.command(), TIMEOUT_NANOS, attempt -> {
-            write.onAttempt(host.name(), attempt);
-            if (!RetriedWrite.isUnavailable(attempt)) liveness.onCallCompleted(host, startNanos, attempt);
-            server = random.nextInt(hosts.size());
-            boolean again =
-                    !Recorder.isKnown(attempt) || (attempt instanceof CallResult.Success && random.nextInt(4) == 0);
-            if (again && number < MAX_ATTEMPTS && !stopped) {
-                attempt(write, request, firstNanos, number + 1);
-                return;
-            }
-            inFlight = false;
-            recorder.recordCall(clientId, write.server(), request, firstNanos, write.result());
-            if (write.result() instanceof CallResult.Success success)
-                workload.observeRevision(Operation.revision(success.response()));
-            start();
+    private void attempt(RpcRequest request, RetriedWrite write, int number) {
+        callServer(request, call -> {
+            write.onAttempt(request.message(), call);
+            server = context.randomHost(random);
+            boolean again = !Recorder.isKnown(call.result()) || (call.succeeded() && random.nextInt(4) == 0);
+            if (again && number < MAX_ATTEMPTS && !isStopped()) attempt(request, write, number + 1);
+            else finish(request.message(), write.asOneCall());
         });
+    }
+
+    private void callServer(RpcRequest request, Consumer<Call> then) {
+        call(server, request, call -> {
+            liveness.onCallCompleted(call.host(), call.startNanos(), call.result());
+            then.accept(call);
+        });
+    }
+
+    private void finish(Message request, Call call) {
+        record(request, call);
+        if (call.result() instanceof CallResult.Success(var response))
+            workload.observeRevision(Operation.revision(response));
+        else server = context.randomHost(random);
+        start();
     }
 }

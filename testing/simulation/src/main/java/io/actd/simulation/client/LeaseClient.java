@@ -2,6 +2,7 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -9,14 +10,8 @@ import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.simulation.cluster.Host;
-import io.actd.simulation.scheduler.RunQueue;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Holds one lease at a time. It grants a lease and attaches a private key to it, sometimes also a shared key. It keeps
  * the lease alive for a while, then revokes it or waits for it to expire.
  */
-public final class LeaseClient {
-    private static final long TIMEOUT_NANOS = 2_000_000_000L;
+public final class LeaseClient extends Client {
     private static final long THINK_NANOS = 2_000_000_000L;
     private static final long RETRY_NANOS = 100_000_000L;
     private static final long POLL_NANOS = 600_000_000L;
@@ -34,111 +28,51 @@ public final class LeaseClient {
 
     private static final int MAX_RENEWALS = 6;
 
-    /**
-     * The parts of the simulation that all lease clients share.
-     *
-     * @param stableSince supplies the time since which the same leader has led without faults
-     * @param onViolation receives violated invariants
-     */
-    public record Context(
-            List<Host> hosts,
-            Recorder recorder,
-            RunQueue queue,
-            LeaseResponseChecker.Limits limits,
-            LongSupplier stableSince,
-            Consumer<String> onViolation) {
-        /**
-         * Creates a context with the limits that follow from these settings.
-         *
-         * @param drift the maximum clock drift, e.g. 0.01 for one percent
-         */
-        public static Context of(
-                List<Host> hosts,
-                Recorder recorder,
-                RunQueue queue,
-                double drift,
-                long electionTimeoutNanos,
-                long checkpointNanos,
-                LongSupplier stableSince,
-                Consumer<String> onViolation) {
-            var limits = new LeaseResponseChecker.Limits(1 + drift, 1 - drift, electionTimeoutNanos, checkpointNanos);
-            return new Context(hosts, recorder, queue, limits, stableSince, onViolation);
-        }
-    }
-
-    private final int clientId;
-    private final Context context;
-    private final SplittableRandom random;
-    private final SimulatedRpc rpc;
+    private final LeaseResponseChecker.Limits limits;
+    private final LongSupplier stableSinceNanos;
     private int granted;
     private int renewalsLeft;
-    private boolean stopped;
     private @Nullable LeaseResponseChecker current;
 
     /**
-     * Creates a stopped client.
+     * Creates a client that releases its lease when it is stopped.
      *
-     * @param clientId distinguishes its operations and keys from those of other clients
+     * @param drift the maximum clock drift, e.g. 0.01 for one percent
+     * @param stableSinceNanos supplies the time since which the same leader has led without faults
      */
-    public LeaseClient(int clientId, Context context, SplittableRandom random) {
-        this.clientId = clientId;
-        this.context = context;
-        this.random = random;
-        this.rpc = SimulatedRpc.of("l" + clientId, context.queue(), random.split());
+    public LeaseClient(Context context, double drift, LongSupplier stableSinceNanos) {
+        super(context, THINK_NANOS);
+        var config = context.hosts().getFirst().config();
+        this.limits = new LeaseResponseChecker.Limits(
+                1 + drift,
+                1 - drift,
+                config.electionTimeout().toNanos(),
+                config.leaseCheckpointInterval().toNanos());
+        this.stableSinceNanos = stableSinceNanos;
     }
 
-    /** Schedules the next grant. */
-    public void start() {
-        after(random.nextLong(THINK_NANOS), this::grant);
-    }
-
-    /** Grants no further lease, and releases the current one. */
-    public void stop() {
-        stopped = true;
-    }
-
-    /** Returns whether it holds no lease. */
+    @Override
     public boolean isIdle() {
-        return current == null;
+        return current == null && super.isIdle();
     }
 
-    private void after(long nanos, Runnable next) {
-        rpc.process().after(nanos, "lease", next);
-    }
-
-    /** Calls a random member; {@code onResult} also receives the call and return times. */
-    private void send(Message request, TimedCallback onResult) {
-        var host = context.hosts().get(random.nextInt(context.hosts().size()));
-        long call = context.queue().now();
-        rpc.call(host, request, TIMEOUT_NANOS, result -> {
-            context.recorder().recordLeaseCall(clientId, host.name(), request, call, result);
-            onResult.accept(result, call, context.queue().now());
-        });
-    }
-
-    @FunctionalInterface
-    private interface TimedCallback {
-        void accept(CallResult result, long callNanos, long returnNanos);
-    }
-
-    private void report(String violation) {
-        if (!violation.isEmpty()) context.onViolation().accept(violation);
+    private long now() {
+        return context.queue().now();
     }
 
     // ---- granting
 
-    private void grant() {
-        if (stopped) return;
+    @Override
+    void runRound() {
         granted++;
         long id = (clientId * 1000L + granted) * (random.nextInt(4) == 0 ? -1 : 1);
         long ttlSeconds = random.nextInt(4) == 0 ? 20 + random.nextInt(41) : random.nextInt(6);
         var request =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
-        send(request, (result, call, returnNanos) -> {
-            if (result instanceof CallResult.Success success
-                    && success.response() instanceof LeaseGrantResponse response) {
+        send(request, call -> {
+            if (call.result() instanceof CallResult.Success(LeaseGrantResponse response)) {
                 var key = "lease/" + clientId + "." + granted;
-                var lease = new LeaseResponseChecker(id, key, response.getTTL(), context.limits(), call, returnNanos);
+                var lease = new LeaseResponseChecker(id, key, response.getTTL(), limits, call.startNanos(), now());
                 context.recorder().recordExpirable(id);
                 current = lease;
                 renewalsLeft = random.nextInt(MAX_RENEWALS + 1);
@@ -150,21 +84,17 @@ public final class LeaseClient {
     }
 
     private void attach(LeaseResponseChecker lease) {
-        put(lease, lease.key(), () -> {
-            if (random.nextInt(3) == 0) put(lease, "k/" + (char) ('a' + random.nextInt(12)), () -> hold(lease));
+        putKey(lease, lease.key(), () -> {
+            if (random.nextInt(3) == 0) putKey(lease, "k/" + (char) ('a' + random.nextInt(12)), () -> hold(lease));
             else hold(lease);
         });
     }
 
-    private void put(LeaseResponseChecker lease, String key, Runnable next) {
-        var request = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(
-                        "l" + clientId + "." + granted + " " + key + (lease.isGone() ? " late" : "")))
-                .setLease(lease.id())
-                .build();
-        send(request, (result, call, returnNanos) -> {
-            if (isNotFound(result)) report(lease.checkGone(returnNanos));
+    private void putKey(LeaseResponseChecker lease, String key, Runnable next) {
+        var value = "l" + clientId + "." + granted + " " + key + (lease.isGone() ? " late" : "");
+        var request = put(key, value).setLease(lease.id()).build();
+        send(request, call -> {
+            if (isNotFound(call)) report(lease.checkGone(now()));
             next.run();
         });
     }
@@ -172,20 +102,20 @@ public final class LeaseClient {
     /** Checks that the lease stays gone: a keep-alive must not renew it, and no key can be attached to it. */
     private void checkStaysGone(LeaseResponseChecker lease) {
         keepAlive(lease, () -> {
-            if (random.nextInt(3) == 0) put(lease, lease.key(), this::finishLease);
+            if (random.nextInt(3) == 0) putKey(lease, lease.key(), this::finishLease);
             else finishLease();
         });
     }
 
-    private static boolean isNotFound(CallResult result) {
-        return result instanceof CallResult.Failure failure && failure.error().code() == 5;
+    private static boolean isNotFound(Call call) {
+        return call.result() instanceof CallResult.Failure(var status) && status.code() == GrpcStatus.NOT_FOUND;
     }
 
     // ---- renewing
 
     private void hold(LeaseResponseChecker lease) {
         if (lease.isGone()) checkStaysGone(lease);
-        else if (stopped || renewalsLeft-- <= 0) release(lease);
+        else if (isStopped() || renewalsLeft-- <= 0) release(lease);
         else {
             long wait = lease.ttlNanos() / 5 + random.nextLong(lease.ttlNanos() / 2);
             after(Math.min(wait, 4_000_000_000L), () -> {
@@ -197,11 +127,10 @@ public final class LeaseClient {
 
     private void keepAlive(LeaseResponseChecker lease, Runnable next) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build();
-        send(request, (result, call, returnNanos) -> {
-            if (result instanceof CallResult.Success success
-                    && success.response() instanceof LeaseKeepAliveResponse response)
-                report(response.getTTL() > 0 ? lease.checkRenewed(call, returnNanos) : lease.checkGone(returnNanos));
-            else lease.onRenewalAttempt(call + MAX_KEEP_ALIVE_DELAY_NANOS);
+        send(request, call -> {
+            if (call.result() instanceof CallResult.Success(LeaseKeepAliveResponse response))
+                report(response.getTTL() > 0 ? lease.checkRenewed(call.startNanos(), now()) : lease.checkGone(now()));
+            else lease.onRenewalAttempt(call.startNanos() + MAX_KEEP_ALIVE_DELAY_NANOS);
             after(random.nextLong(RETRY_NANOS), next);
         });
     }
@@ -209,15 +138,15 @@ public final class LeaseClient {
     // ---- releasing
 
     private void release(LeaseResponseChecker lease) {
-        boolean hurries = stopped && hasLongTtl(lease);
+        boolean hurries = isStopped() && hasLongTtl(lease);
         if (!hurries && random.nextInt(4) != 0) {
             pollUntilGone(lease);
             return;
         }
         lease.onRevokeSent();
-        send(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), (result, call, returnNanos) -> {
-            if (result instanceof CallResult.Success || isNotFound(result)) {
-                report(lease.checkGone(returnNanos));
+        send(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), call -> {
+            if (call.succeeded() || isNotFound(call)) {
+                report(lease.checkGone(now()));
                 checkStaysGone(lease);
             } else if (hasLongTtl(lease)) {
                 after(random.nextLong(RETRY_NANOS), () -> release(lease));
@@ -232,7 +161,7 @@ public final class LeaseClient {
                 random.nextLong(POLL_NANOS),
                 () -> poll(lease, () -> {
                     if (lease.isGone()) checkStaysGone(lease);
-                    else if (stopped && hasLongTtl(lease)) release(lease);
+                    else if (isStopped() && hasLongTtl(lease)) release(lease);
                     else pollUntilGone(lease);
                 }));
     }
@@ -250,15 +179,15 @@ public final class LeaseClient {
                 : RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(lease.key()))
                         .build();
-        send(request, (result, call, returnNanos) -> {
-            if (result instanceof CallResult.Success success)
-                checkResponse(lease, success.response(), call, returnNanos);
+        send(request, call -> {
+            if (call.result() instanceof CallResult.Success success)
+                checkResponse(lease, success.response(), call.startNanos(), now());
             next.run();
         });
     }
 
     private void checkResponse(LeaseResponseChecker lease, Message response, long call, long returnNanos) {
-        long stableSince = context.stableSince().getAsLong();
+        long stableSince = stableSinceNanos.getAsLong();
         if (response instanceof LeaseTimeToLiveResponse ttl) {
             if (ttl.getTTL() < 0) {
                 report(lease.checkGone(returnNanos));

@@ -1,6 +1,7 @@
 package io.actd.simulation.client;
 
 import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.EtcdError;
 import io.actd.raft.Message;
 import io.actd.simulation.cluster.Host;
 import java.time.Duration;
@@ -101,9 +102,12 @@ public final class LivenessChecker {
             lastInstallNanos.put(install.to(), now.getAsLong());
     }
 
-    /** Checks that a call without a definite outcome is justified by a recent fault. */
+    /** Checks that a call that was not served is justified by a recent fault, or by a small memory budget. */
     void onCallCompleted(Host host, long callNanos, CallResult result) {
-        if (Recorder.isKnown(result) || !host.isInService()) return;
+        boolean shed = result.is(EtcdError.TOO_MANY_REQUESTS) || result.is(EtcdError.RESPONSE_DROPPED);
+        boolean expected =
+                shed ? host.hasSmallBudgets() : Recorder.isKnown(result) || result.is(EtcdError.RESULT_UNAVAILABLE);
+        if (expected || !host.isInService()) return;
         var installNanos = lastInstallNanos.get(host.memberId());
         boolean installing = installNanos != null && callNanos < installNanos + INSTALL_TIMEOUT.toNanos();
         long atNanos = callNanos - (installing ? SNAPSHOT_RESEND_DELAY.toNanos() : 0);

@@ -7,76 +7,29 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.simulation.cluster.Host;
-import io.actd.simulation.scheduler.RunQueue;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
 /**
  * Sets a quota, and then puts and deletes more keys than it allows. Only this client creates these keys, so every member
  * must always count at most the limit under the prefix.
  */
-public final class QuotaClient {
+public final class QuotaClient extends Client {
+    private static final long PAUSE_NANOS = 300_000_000L;
     private static final ByteString PREFIX = ByteString.copyFromUtf8("quota/");
     private static final int MAX_KEYS = 2;
-    private static final long TIMEOUT_NANOS = 3_000_000_000L;
-    private static final long PAUSE_NANOS = 300_000_000L;
 
-    private final int clientId;
-    private final List<Host> hosts;
-    private final Recorder recorder;
-    private final RunQueue queue;
-    private final SplittableRandom random;
-    private final Consumer<String> onViolation;
-    private final SimulatedRpc rpc;
     private boolean limited;
-    private boolean inFlight;
-    private boolean stopped;
     private int values;
 
-    /** Creates a stopped client that reports an exceeded quota to {@code onViolation}. */
-    public QuotaClient(
-            int clientId,
-            List<Host> hosts,
-            Recorder recorder,
-            RunQueue queue,
-            SplittableRandom random,
-            Consumer<String> onViolation) {
-        this.clientId = clientId;
-        this.hosts = hosts;
-        this.recorder = recorder;
-        this.queue = queue;
-        this.random = random;
-        this.onViolation = onViolation;
-        this.rpc = SimulatedRpc.of("quota", queue, random.split());
+    /** Creates a client that sends nothing until it is started. */
+    public QuotaClient(Context context) {
+        super(context, PAUSE_NANOS);
     }
 
-    /** Schedules the next request. */
-    public void start() {
-        rpc.process().after(random.nextLong(PAUSE_NANOS), "quota", this::sendNext);
-    }
-
-    /** Sends no more requests. */
-    public void stop() {
-        stopped = true;
-    }
-
-    /** Returns whether no call is in flight. */
-    public boolean isIdle() {
-        return !inFlight;
-    }
-
-    private void sendNext() {
-        if (stopped) return;
-        inFlight = true;
-        var host = hosts.get(random.nextInt(hosts.size()));
-        var request = limited ? write() : quota();
-        long startNanos = queue.now();
-        rpc.call(host, request, TIMEOUT_NANOS, result -> {
-            inFlight = false;
-            if (limited) recorder.recordCall(clientId, host.name(), request, startNanos, result);
-            else limited = result instanceof CallResult.Success;
-            checkKeys(host);
+    @Override
+    void runRound() {
+        send(limited ? write() : quota(), call -> {
+            limited |= call.succeeded();
+            checkKeys(call.host());
             start();
         });
     }
@@ -101,7 +54,6 @@ public final class QuotaClient {
         var api = host.api();
         if (api == null) return;
         long keys = api.state().store().count(KeyRange.ofPrefix(PREFIX));
-        if (keys > MAX_KEYS)
-            onViolation.accept("QUOTA " + host.name() + " has " + keys + " keys, the limit is " + MAX_KEYS);
+        if (keys > MAX_KEYS) report("QUOTA " + host.name() + " has " + keys + " keys, the limit is " + MAX_KEYS);
     }
 }

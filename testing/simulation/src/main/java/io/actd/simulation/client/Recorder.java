@@ -1,17 +1,24 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaseHistory;
 import io.actd.testkit.check.Operation;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Records the calls and results of all clients of a simulation, with their times. */
@@ -22,11 +29,22 @@ public final class Recorder {
      */
     private static final Set<Integer> NOT_EXECUTED = Set.of(3, 5, 7, 8, 9, 11);
 
+    /** The requests that the history checkers understand. */
+    private static final Set<Class<?>> MODELLED = Set.of(
+            RangeRequest.class,
+            PutRequest.class,
+            DeleteRangeRequest.class,
+            TxnRequest.class,
+            CompactionRequest.class,
+            LeaseRevokeRequest.class);
+
     private final RunQueue queue;
     private final List<Operation> operations = new ArrayList<>();
     private final List<History.Watch> watches = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
     private final Set<Long> expirableLeases = new HashSet<>();
+    private final Map<CoverageEvent, Long> coverage = new EnumMap<>(CoverageEvent.class);
+    private int clients;
     private long succeeded;
 
     /** Creates a recorder that uses the clock and the trace of {@code queue}. */
@@ -34,21 +52,28 @@ public final class Recorder {
         this.queue = queue;
     }
 
-    /**
-     * Like {@link #recordCall}, but only traces grants, keep-alives and TTL requests, which say nothing about the keys.
-     */
-    void recordLeaseCall(int client, String server, Message request, long callNanos, CallResult result) {
-        if (request instanceof PutRequest || request instanceof RangeRequest || request instanceof LeaseRevokeRequest)
-            recordCall(client, server, request, callNanos, result);
-        else trace(client, request, result);
+    int newClientId() {
+        return clients++;
     }
 
+    void count(CoverageEvent event) {
+        coverage.merge(event, 1L, Long::sum);
+    }
+
+    /** Returns how often clients saw the events that the history does not show. */
+    public Map<CoverageEvent, Long> coverage() {
+        return coverage;
+    }
+
+    /** Adds a call to the trace, and to the history if its checkers understand the request. */
     void recordCall(int client, String server, Message request, long callNanos, CallResult result) {
+        trace(client, request, result);
+        if (result.is(EtcdError.TOO_MANY_REQUESTS)) count(CoverageEvent.CALL_SHED);
+        if (!MODELLED.contains(request.getClass())) return;
         var outcome = outcome(result);
         long end = outcome instanceof Operation.Unknown ? Long.MAX_VALUE : queue.now();
         operations.add(new Operation(client, server, request, callNanos, end, outcome));
         if (outcome instanceof Operation.Success) succeeded++;
-        trace(client, request, result);
     }
 
     private void trace(int client, Message request, CallResult result) {
@@ -74,9 +99,10 @@ public final class Recorder {
             case CallResult.Success success -> new Operation.Success(success.response());
             case CallResult.NotSent notSent -> new Operation.Failure("not sent");
             case CallResult.Unknown unknown -> new Operation.Unknown();
-            case CallResult.Failure failure ->
-                NOT_EXECUTED.contains(failure.error().code())
-                        ? new Operation.Failure(failure.error().text())
+            case CallResult.Failure dropped when dropped.is(EtcdError.RESPONSE_DROPPED) -> new Operation.Unknown();
+            case CallResult.Failure(var status) ->
+                NOT_EXECUTED.contains(status.code()) || result.is(EtcdError.TOO_MANY_REQUESTS)
+                        ? new Operation.Failure(status.message())
                         : new Operation.Unknown();
         };
     }

@@ -1,15 +1,17 @@
 package io.actd.simulation.client;
 
-import com.google.protobuf.Message;
-import io.actd.protocol.Outcome;
+import io.actd.actors.request.RpcException;
 import io.actd.simulation.cluster.Host;
-import io.actd.simulation.scheduler.RunQueue;
+import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 
 /** Carries one client's requests to members and the responses back, each with a random latency. */
-public final class SimulatedRpc {
+final class SimulatedRpc {
     private static final long MEAN_LATENCY_NANOS = 300_000;
 
     private final VirtualProcess client;
@@ -20,17 +22,9 @@ public final class SimulatedRpc {
      *
      * @param client the process in which callbacks run
      */
-    public SimulatedRpc(VirtualProcess client, SplittableRandom random) {
+    SimulatedRpc(VirtualProcess client, SplittableRandom random) {
         this.client = client;
         this.random = random;
-    }
-
-    static SimulatedRpc of(String name, RunQueue queue, SplittableRandom random) {
-        return new SimulatedRpc(new VirtualProcess(name, queue, 1), random);
-    }
-
-    VirtualProcess process() {
-        return client;
     }
 
     private long latencyNanos() {
@@ -38,16 +32,18 @@ public final class SimulatedRpc {
     }
 
     /** Calls a member. {@code onResult} runs exactly once, after {@code timeoutNanos} at the latest. */
-    public void call(Host host, Message request, long timeoutNanos, Consumer<CallResult> onResult) {
+    void call(Host host, RpcRequest request, long timeoutNanos, Consumer<CallResult> onResult) {
         var call = new Call(host, onResult);
-        call.cancelTimeout = client.after(timeoutNanos, "timeout", () -> call.complete(CallResult.Unknown.INSTANCE));
-        client.after(latencyNanos(), "call", () -> call.arrive(request));
+        call.cancelTimeout = client.after(timeoutNanos, "timeout", call::cancel);
+        client.after(latencyNanos(), "call", () -> call.arrive(request, timeoutNanos));
     }
 
     private final class Call {
         private final Host host;
         private final Consumer<CallResult> onResult;
         private final Runnable onConnectionLost = this::onConnectionLost;
+        private final CompletableFuture<Done> cancelled = new CompletableFuture<>();
+        private @Nullable VirtualProcess serving;
         private Runnable cancelTimeout = () -> {};
         private boolean completed;
 
@@ -56,25 +52,29 @@ public final class SimulatedRpc {
             this.onResult = onResult;
         }
 
-        void arrive(Message request) {
+        void arrive(RpcRequest request, long timeoutNanos) {
             if (!host.clientPort().acceptCall()) return;
-            var api = host.api();
-            var process = host.process();
-            if (api == null || process == null) {
+            var server = host.server();
+            if (server == null) {
                 respond(CallResult.NotSent.INSTANCE);
                 return;
             }
             host.clientPort().connect(onConnectionLost);
-            process.submit(
-                    "api",
-                    () -> SimulatedApi.serve(api, request, outcome -> {
+            serving = server.process();
+            serving.submit(
+                    "api", () -> server.call(request, timeoutNanos, cancelled).whenComplete((response, failure) -> {
+                        if (!server.process().isAlive()) return;
                         host.clientPort().disconnect(onConnectionLost);
-                        respond(
-                                switch (outcome) {
-                                    case Outcome.Success success -> new CallResult.Success(success.response());
-                                    case Outcome.Failure failure -> new CallResult.Failure(failure.error());
-                                });
+                        if (failure == null) respond(new CallResult.Success(response));
+                        else if (failure instanceof RpcException error) respond(new CallResult.Failure(error.status()));
+                        else onConnectionLost();
                     }));
+        }
+
+        void cancel() {
+            host.clientPort().disconnect(onConnectionLost);
+            if (serving != null) serving.submit("cancel", () -> cancelled.complete(Done.getInstance()));
+            complete(CallResult.Unknown.INSTANCE);
         }
 
         private void onConnectionLost() {

@@ -5,12 +5,10 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.simulation.cluster.Host;
-import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +30,10 @@ public final class WatchClient {
 
     private final String name;
     private final List<WatchState> watchStates;
-    private final List<Host> hosts;
-    private final RunQueue queue;
+    private final Client.Context context;
     private final SplittableRandom random;
     private final VirtualProcess process;
     private final long maxReadNanos;
-    private final Consumer<String> onViolation;
     private OpenWatches watches = new OpenWatches();
     private @Nullable WatchConnection connection;
     private boolean cancels = true;
@@ -47,35 +43,25 @@ public final class WatchClient {
      * Creates a stopped client.
      *
      * @param maxReadNanos the maximum time to read one batch; 0 for a fast reader
-     * @param onViolation receives violated invariants
      */
-    public WatchClient(
-            String name,
-            List<WatchState> watchStates,
-            long maxReadNanos,
-            List<Host> hosts,
-            RunQueue queue,
-            SplittableRandom random,
-            Consumer<String> onViolation) {
+    public WatchClient(String name, List<WatchState> watchStates, long maxReadNanos, Client.Context context) {
         this.name = name;
         this.watchStates = List.copyOf(watchStates);
         this.maxReadNanos = maxReadNanos;
-        this.hosts = hosts;
-        this.queue = queue;
-        this.random = random;
-        this.onViolation = onViolation;
-        this.process = new VirtualProcess(name, queue, 1);
+        this.context = context;
+        this.random = context.random().split();
+        this.process = new VirtualProcess(name, context.queue(), 1);
     }
 
     /** Connects, and reconnects whenever the stream breaks. */
     public void start() {
         if (stopped) return;
         process.after(random.nextLong(RECONNECT_NANOS), "reconnect", () -> {
-            if (!stopped) connect(hosts.get(random.nextInt(hosts.size())));
+            if (!stopped) connect(context.randomHost(random));
         });
     }
 
-    /** Cancels no more watches, so that recreating a watch cannot hide that the member lost it. */
+    /** Reads fast, and cancels no more watches, so that recreating a watch cannot hide that the member lost it. */
     void stopCancelling() {
         cancels = false;
     }
@@ -94,7 +80,8 @@ public final class WatchClient {
     }
 
     private void connect(Host host) {
-        var opened = new WatchConnection(host, process, this::readNanos, this::onResponse, this::start, onViolation);
+        var opened = new WatchConnection(
+                host, process, this::readNanos, this::onResponse, this::start, context.onViolation());
         connection = opened;
         watches = new OpenWatches();
         opened.open();
@@ -104,7 +91,7 @@ public final class WatchClient {
     }
 
     private long readNanos() {
-        return maxReadNanos == 0 ? FAST_READ_NANOS : random.nextLong(maxReadNanos);
+        return maxReadNanos == 0 || !cancels ? FAST_READ_NANOS : random.nextLong(maxReadNanos);
     }
 
     /** Repeats an action at random times as long as the connection exists. */
@@ -129,9 +116,9 @@ public final class WatchClient {
     }
 
     private void onResponse(WatchResponse response) {
-        Recorder.trace(queue, name, response);
+        Recorder.trace(context.queue(), name, response);
         var violation = watches.onResponse(response);
-        if (!violation.isEmpty()) onViolation.accept(violation);
+        if (!violation.isEmpty()) context.onViolation().accept(violation);
         var stream = Objects.requireNonNull(connection);
         for (var closed : watches.drainClosed())
             process.after(random.nextLong(RETRY_NANOS), "again", () -> create(stream, closed));

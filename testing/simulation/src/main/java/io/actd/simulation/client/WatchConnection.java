@@ -1,29 +1,36 @@
 package io.actd.simulation.client;
 
-import io.actd.actors.watch.WatchHub;
-import io.actd.actors.watch.WatchResponseSink;
-import io.actd.actors.watch.WatchStream;
+import com.google.protobuf.Message;
+import io.actd.actors.request.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.BoundedSourceQueue;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One Watch RPC to one member. Requests and responses are delivered in order, until the stream breaks or the client
  * closes it.
  */
-final class WatchConnection implements WatchResponseSink {
+final class WatchConnection {
     /** Longer than any injected pause, and than a member takes to exit. */
     private static final long MAX_EXIT_DELAY_NANOS = 10_000_000_000L;
+
+    /** The responses that the connection buffers, and that the client reads as one batch. */
+    private static final int BUFFERED_RESPONSES = 8;
+
+    /** More than a client sends during the longest pause of a member. */
+    private static final int BUFFERED_REQUESTS = 1024;
 
     private final Host host;
     private final VirtualProcess client;
@@ -32,10 +39,8 @@ final class WatchConnection implements WatchResponseSink {
     private final Runnable onLost;
     private final Consumer<String> onViolation;
     private final Runnable onServerExit = this::onServerExit;
-    private final Deque<WatchStream.Command> inFlight = new ArrayDeque<>();
-    private @Nullable VirtualProcess server;
-    private @Nullable ActorRef<WatchStream.Command> stream;
-    private boolean closed;
+    private final CompletableFuture<Done> closed = new CompletableFuture<>();
+    private @Nullable BoundedSourceQueue<WatchRequest> requests;
 
     /**
      * @param readNanos supplies the time to read the next batch
@@ -59,58 +64,43 @@ final class WatchConnection implements WatchResponseSink {
     }
 
     void open() {
-        var api = host.api();
-        var serving = host.process();
-        if (api == null || serving == null) {
+        var server = host.server();
+        if (server == null) {
             handleLoss();
             return;
         }
-        server = serving;
         host.clientPort().connect(onServerExit);
-        var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
-        opened.thenAccept(ref -> {
-            stream = ref;
-            while (!inFlight.isEmpty()) ref.tell(inFlight.remove());
+        var source = Source.<WatchRequest>queue(BUFFERED_REQUESTS).mapMaterializedValue(queue -> {
+            requests = queue;
+            return NotUsed.getInstance();
         });
-        serving.submit("api", () -> api.watchHub().tell(new WatchHub.Open(this, opened)));
+        var batches = Flow.<Message>create()
+                .batch(BUFFERED_RESPONSES, first -> Stream.<Message>builder().add(first), Stream.Builder::add);
+        server.watch(source, batches.mapAsync(1, this::read), closed, failure -> onFailure(server.process(), failure));
     }
 
     boolean isClosed() {
-        return closed;
+        return closed.isDone();
     }
 
     void send(WatchRequest request) {
-        enqueue(new WatchStream.Request(request, () -> {}));
+        if (requests != null) requests.offer(request);
     }
 
-    /** Sends a command. The member's tasks may run in any order, so a queue preserves the order of this stream. */
-    private void enqueue(WatchStream.Command command) {
-        var serving = server;
-        if (serving == null) return;
-        inFlight.add(command);
-        serving.submit("api", () -> {
-            var to = stream;
-            if (to != null && !inFlight.isEmpty()) to.tell(inFlight.remove());
+    private CompletableFuture<Done> read(Stream.Builder<Message> batch) {
+        var done = new CompletableFuture<Done>();
+        client.after(readNanos.getAsLong(), "watched", () -> {
+            if (!isClosed()) batch.build().map(WatchResponse.class::cast).forEach(reader);
+            done.complete(Done.getInstance());
         });
+        return done;
     }
 
-    @Override
-    public void send(List<WatchResponse> responses) {
-        client.after(readNanos.getAsLong(), "watched", () -> read(responses));
-    }
-
-    private void read(List<WatchResponse> responses) {
-        if (closed) return;
-        responses.forEach(reader);
-        enqueue(WatchStream.Delivered.INSTANCE);
-    }
-
-    /** A member may fail a stream only if it is about to exit, or cannot read its disk. */
-    @Override
-    public void fail(EtcdError error) {
+    /** A voter may fail a stream only if it is about to exit, or cannot read its disk. */
+    private void onFailure(VirtualProcess serving, Throwable error) {
         onServerExit();
-        var serving = server;
-        if (serving == null || host.mayHaveFailedOnDisk(error.text())) return;
+        boolean learner = error instanceof RpcException rejected && rejected.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
+        if (learner || host.mayHaveFailedOnDisk(error.toString())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused())
                 onViolation.accept(
@@ -123,14 +113,13 @@ final class WatchConnection implements WatchResponseSink {
     }
 
     private void handleLoss() {
-        if (closed) return;
+        if (isClosed()) return;
         close();
         onLost.run();
     }
 
     void close() {
-        closed = true;
+        closed.complete(Done.getInstance());
         host.clientPort().disconnect(onServerExit);
-        enqueue(WatchStream.Closed.INSTANCE);
     }
 }

@@ -2,13 +2,10 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import io.actd.simulation.client.WatchState.Filter;
-import io.actd.simulation.cluster.Host;
-import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
 /** All watches of a simulation, several per stream: one that records all events, and random others. */
 public final class WatchWorkload {
@@ -26,24 +23,17 @@ public final class WatchWorkload {
      * Creates the watch clients.
      *
      * @param streams the number of streams; the recording watch is on the first
-     * @param onViolation receives violated invariants
      */
-    public WatchWorkload(
-            int streams,
-            List<Host> hosts,
-            Recorder recorder,
-            RunQueue queue,
-            SplittableRandom random,
-            Consumer<String> onViolation) {
-        this.recorder = recorder;
-        this.random = random;
+    public WatchWorkload(int streams, Client.Context context) {
+        this.recorder = context.recorder();
+        this.random = context.random().split();
         this.log = new WatchState(new Filter(KeyRange.ZERO, KeyRange.ZERO, true, true, false), 1, recorder);
         for (int i = 0; i < streams; i++) {
             boolean withLog = i == 0;
             var watches = randomWatches(1 + random.nextInt(MAX_WATCHES_PER_STREAM));
             if (withLog) watches.set(0, log);
             long maxReadNanos = withLog || random.nextInt(3) > 0 ? 0 : SLOW_NANOS;
-            clients.add(new WatchClient("w" + i, watches, maxReadNanos, hosts, queue, random.split(), onViolation));
+            clients.add(new WatchClient("w" + i, watches, maxReadNanos, context));
         }
     }
 

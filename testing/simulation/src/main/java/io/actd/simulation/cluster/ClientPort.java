@@ -12,7 +12,7 @@ public final class ClientPort {
 
     ClientPort() {}
 
-    /** Starts or stops dropping all unary calls. */
+    /** Starts or stops dropping all calls except watches. */
     public void setDropping(boolean dropping) {
         this.dropping = dropping;
     }

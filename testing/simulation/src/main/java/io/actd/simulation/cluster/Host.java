@@ -78,6 +78,7 @@ public final class Host {
     private boolean lostState;
     private boolean diskWasRestored;
     private boolean ignoresDiskIdentity;
+    private boolean smallBudgets;
     private long failuresAtStart;
     private long ioErrorsAtStart;
     private long diskErrorExits;
@@ -231,6 +232,21 @@ public final class Host {
     /** Returns the member's API; null while it is not serving. */
     public @Nullable MemberApi api() {
         return instance == null ? null : instance.api();
+    }
+
+    /** Returns what clients call; null while the member is not serving. */
+    public @Nullable SimulatedServer server() {
+        return instance == null ? null : instance.server();
+    }
+
+    /** Gives later processes so little memory for calls, proposals and responses that they shed load. */
+    public void useSmallBudgets() {
+        smallBudgets = true;
+    }
+
+    /** Returns whether the member is expected to shed load. */
+    public boolean hasSmallBudgets() {
+        return smallBudgets;
     }
 
     /** Returns what the peer port responds to a query about the cluster and one of its members. */

@@ -42,6 +42,11 @@ final class MemberInstance {
     /** Roughly what a typical entry counts against the memory budget. */
     private static final long ENTRY_BYTES = 150;
 
+    /** Limits that a few concurrent calls reach. A streamed range then has one key in each chunk. */
+    private static final long SMALL_BUDGET_BYTES = 2 << 10;
+
+    private static final long SMALL_PROPOSALS_BYTES = 8 << 10;
+
     /** How often a member without a leader asks its peers whether it was replaced. */
     private static final long REPLACEMENT_POLL_NANOS = 3_000_000_000L;
 
@@ -51,6 +56,7 @@ final class MemberInstance {
     private final Environment environment;
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
+    private CompletableFuture<SimulatedServer> server = new CompletableFuture<>();
 
     /** Null if the process started with a WAL. */
     private @Nullable BootstrappingProcess bootstrap;
@@ -62,6 +68,10 @@ final class MemberInstance {
         // Keeps only a short log in memory, so that lagging peers often need entries from disk.
         var memory = MemoryBudgets.ofHeap(1 << 30)
                 .withLimit(Budget.LOG, host.config().catchupEntries() * ENTRY_BYTES / 2);
+        if (host.hasSmallBudgets())
+            memory = memory.withLimit(Budget.CALLS, SMALL_BUDGET_BYTES)
+                    .withLimit(Budget.REPLIES, SMALL_BUDGET_BYTES)
+                    .withLimit(Budget.PROPOSALS, SMALL_PROPOSALS_BYTES);
         this.environment =
                 new Environment(host.clock().of(process), disk.of(process), random, new Failpoints(), memory);
     }
@@ -83,6 +93,12 @@ final class MemberInstance {
     @Nullable
     MemberApi api() {
         return ready.isDone() && !ready.isCompletedExceptionally() ? ready.join() : null;
+    }
+
+    /** Returns what clients call; null while the member is not serving. */
+    @Nullable
+    SimulatedServer server() {
+        return api() == null ? null : server.getNow(null);
     }
 
     /** Returns why the member failed; null if it has not. */
@@ -162,9 +178,12 @@ final class MemberInstance {
         var dependencies =
                 new MemberDependencies(environment, STORAGE, peers.network().of(process), MemberMetrics.NONE);
         var guardian = Member.create(config, dependencies, this::onOpened, ready);
+        var system = SimulatedSystem.create(process, guardian, walListener);
+        server = ready.thenCombine(
+                SimulatedSystem.materializer(system),
+                (api, streams) -> new SimulatedServer(process, streams, api, config.electionTimeout()));
         // Runs on the thread that completes the future; the Java API would use a thread of the common pool.
-        SimulatedSystem.create(process, guardian, walListener)
-                .whenTerminated()
+        system.whenTerminated()
                 .onComplete(
                         done -> {
                             host.onMemberExit(this);

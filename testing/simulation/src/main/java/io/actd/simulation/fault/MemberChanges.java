@@ -1,17 +1,27 @@
 package io.actd.simulation.fault;
 
-import io.actd.actors.api.MemberChange;
+import com.google.protobuf.Message;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -22,13 +32,12 @@ import java.util.function.Predicate;
 public final class MemberChanges {
     private static final long RETRY_NANOS = 700_000_000L;
     private static final long DECOMMISSION_DELAY_NANOS = 2_000_000_000L;
-    private static final long FIRST_NEW_ID = 0x1001;
 
     private final List<Host> hosts;
     private final SplittableRandom random;
     private final StabilityTracker stability;
     private final VirtualProcess process;
-    private long nextId = FIRST_NEW_ID;
+    private final Set<Long> addedIds = new HashSet<>();
     private boolean busy;
 
     /** Creates an idle operator; {@code stability} treats each change as a fault. */
@@ -97,7 +106,7 @@ public final class MemberChanges {
     private void remove(Host host, Runnable then) {
         long id = host.memberId();
         host.allowExit();
-        retryUntil(id, Described::removed, new MemberChange.Remove(id), description -> decommissionLater(host, then));
+        retryUntil(id, Described::removed, api -> removal(api, id), description -> decommissionLater(host, then));
     }
 
     /**
@@ -114,14 +123,19 @@ public final class MemberChanges {
 
     // ---- adding
 
+    /** A member derives the new ID from its clock, so any attempt whose response is lost may have chosen another one. */
     private void add(Host host, boolean asLearner, Runnable then) {
-        long id = nextId++;
-        var added = Member.newBuilder()
-                .setID(id)
-                .addAllPeerURLs(host.config().self().getPeerURLsList())
-                .setIsLearner(asLearner)
-                .build();
-        retryUntil(id, description -> isMember(description, id), new MemberChange.Add(added), description -> {
+        var urls = host.config().self().getPeerURLsList();
+        var request = MemberAddRequest.newBuilder().addAllPeerURLs(urls).setIsLearner(asLearner);
+        var ids = new ArrayList<Long>();
+        Function<MemberApi, Message> attempt = api -> {
+            long id = MemberIds.added(urls, api.state().current().clock().epochMillis() / 1000);
+            if (!addedIds.contains(id)) ids.add(id);
+            return request.build();
+        };
+        retryUntil(0, description -> findMember(description, ids).isPresent(), attempt, description -> {
+            long id = findMember(description, ids).orElseThrow();
+            addedIds.add(id);
             host.recommission(id, description.cluster().members());
             host.start();
             promote(host, id, then);
@@ -130,7 +144,8 @@ public final class MemberChanges {
 
     /** If the cluster replaces the learner because its disk was lost, the new learner is promoted instead. */
     private void promote(Host host, long id, Runnable then) {
-        retryUntil(id, now -> isVoter(now, id) || currentId(host, id) != id, new MemberChange.Promote(id), now -> {
+        var request = MemberPromoteRequest.newBuilder().setID(id).build();
+        retryUntil(id, now -> isVoter(now, id) || currentId(host, id) != id, api -> request, now -> {
             if (isVoter(now, id)) then.run();
             else promote(host, currentId(host, id), then);
         });
@@ -143,22 +158,24 @@ public final class MemberChanges {
     }
 
     /**
-     * Requests a change. If the leader of two voters is to be removed, it first transfers leadership. Otherwise the
+     * Returns the next request for a removal. The leader of two voters first transfers leadership. Otherwise the
      * other voter, if it is down at that time, would wait forever for the vote of the removed member.
      */
-    private static void request(MemberApi api, MemberChange change) {
+    private static Message removal(MemberApi api, long id) {
         var voters = api.state().membership().voters();
-        var status = api.status();
-        if (change instanceof MemberChange.Remove(long id) && voters.size() == 2 && status.leader() == id) {
-            if (!status.isLeader()) return; // a later attempt will reach the leader
-            for (long voter : voters) if (voter != id) api.transferLeadership(voter, outcome -> {});
-        } else {
-            api.changeMembers(change, outcome -> {});
+        if (voters.size() == 2 && api.status().leader() == id) {
+            for (long voter : voters)
+                if (voter != id)
+                    return MoveLeaderRequest.newBuilder().setTargetID(voter).build();
         }
+        return MemberRemoveRequest.newBuilder().setID(id).build();
     }
 
-    private static boolean isMember(Described description, long id) {
-        return description.cluster().members().stream().anyMatch(member -> member.getID() == id);
+    private static Optional<Long> findMember(Described description, List<Long> ids) {
+        return description.cluster().members().stream()
+                .map(Member::getID)
+                .filter(ids::contains)
+                .findFirst();
     }
 
     private static boolean isVoter(Described description, long id) {
@@ -172,10 +189,13 @@ public final class MemberChanges {
      * be serving clients: if a single member has added a second voter and loses power, it serves only after that voter
      * has started.
      *
-     * @param memberId the member that is changed
+     * @param memberId the member that is changed; 0 for a new one
      */
     private void retryUntil(
-            long memberId, Predicate<Described> applied, MemberChange change, Consumer<Described> then) {
+            long memberId,
+            Predicate<Described> applied,
+            Function<MemberApi, Message> change,
+            Consumer<Described> then) {
         for (var host : hosts) {
             if (host.describe(memberId) instanceof Described description && applied.test(description)) {
                 then.accept(description);
@@ -184,8 +204,10 @@ public final class MemberChanges {
         }
         var target = hosts.get(random.nextInt(hosts.size()));
         var api = target.api();
-        var targetProcess = target.process();
-        if (api != null && targetProcess != null) targetProcess.submit("api", () -> request(api, change));
+        var server = target.server();
+        // A paused member could serve a MemberAdd after the added member has left again.
+        if (api != null && server != null && !server.process().isPaused())
+            server.process().submit("api", () -> server.call(change.apply(api)));
         process.after(random.nextLong(RETRY_NANOS), "again", () -> retryUntil(memberId, applied, change, then));
     }
 }

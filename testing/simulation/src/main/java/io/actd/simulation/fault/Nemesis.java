@@ -1,6 +1,6 @@
 package io.actd.simulation.fault;
 
-import io.actd.protocol.Outcome;
+import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
@@ -380,13 +380,9 @@ public final class Nemesis {
     /** Counts when the transfer has succeeded. */
     private void moveLeader(Host to, Fault fault) {
         var leader = leader();
-        var api = leader == null ? null : leader.api();
-        var serving = leader == null ? null : leader.process();
-        if (api == null || serving == null || leader == to) return;
-        serving.submit(
-                "api",
-                () -> api.transferLeadership(to.memberId(), outcome -> {
-                    if (outcome instanceof Outcome.Success) count(fault);
-                }));
+        var server = leader == null ? null : leader.server();
+        if (server == null || leader == to) return;
+        var request = MoveLeaderRequest.newBuilder().setTargetID(to.memberId()).build();
+        server.process().submit("api", () -> server.call(request).thenRun(() -> count(fault)));
     }
 }

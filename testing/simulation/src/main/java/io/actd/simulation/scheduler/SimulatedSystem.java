@@ -14,11 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.ActorMaterializer;
+import org.apache.pekko.stream.ActorMaterializerSettings;
+import org.apache.pekko.stream.Materializer;
 
 /** Creates actor systems whose dispatchers and timers all use the run queue. */
 public final class SimulatedSystem {
@@ -30,8 +37,7 @@ public final class SimulatedSystem {
             "pekko.grpc",
             "pekko.http",
             "pekko.io",
-            "pekko.remote",
-            "pekko.stream");
+            "pekko.remote");
     private static final ActorSystemSetup SETUP = ActorSystemSetup.create(
             BootstrapSetup.create(Optional.of(new ResourceHidingLoader()), Optional.of(config()), Optional.empty()));
 
@@ -46,6 +52,19 @@ public final class SimulatedSystem {
             VirtualProcess process, Behavior<T> guardian, ObservedJournal.Listener listener) {
         var setup = SETUP.withSetup(new ObservedJournal.ListenerSetup(listener));
         return process.start(() -> ActorSystem.create(guardian, "actd", setup));
+    }
+
+    /** Starts a materializer whose streams run on the run queue, until the system terminates. */
+    @SuppressWarnings("deprecation") // the newer factories start the system materializer, which blocks on an actor
+    public static CompletableFuture<Materializer> materializer(ActorSystem<?> system) {
+        var started = new CompletableFuture<Materializer>();
+        var settings = ActorMaterializerSettings.create(system.classicSystem());
+        Behavior<Void> owner = Behaviors.setup(context -> {
+            started.complete(ActorMaterializer.create(settings, Adapter.toClassic(context)));
+            return Behaviors.empty();
+        });
+        system.systemActorOf(owner, "streams", Props.empty());
+        return started;
     }
 
     /**

@@ -58,7 +58,7 @@ public final class RevisionOrderChecker {
     private List<Violation> run() {
         history.log().stream()
                 .filter(event -> event.getType() == Event.EventType.PUT)
-                .forEach(event -> putsInLog.add(event.getKv().getValue()));
+                .forEach(event -> putsInLog.add(identity(event)));
         history.operations().forEach(this::classify);
         checkReadsAt(1);
         for (List<Event> revision : splitLog()) {
@@ -175,7 +175,7 @@ public final class RevisionOrderChecker {
             return revoked;
         }
         for (Event event : events) {
-            Operation owner = byValue.get(event.getKv().getValue());
+            Operation owner = byValue.get(identity(event));
             if (event.getType() == Event.EventType.PUT && owner != null) {
                 return Optional.of(owner);
             }
@@ -262,14 +262,20 @@ public final class RevisionOrderChecker {
         return response.toBuilder().setField(header, revisionOnly).build();
     }
 
+    /** A put without a value, such as that of a lock, must have a unique key instead. */
+    private static ByteString identity(Event event) {
+        var written = event.getKv();
+        return written.getValue().isEmpty() ? written.getKey() : written.getValue();
+    }
+
     private static List<ByteString> values(Message request) {
         List<ByteString> values = new ArrayList<>();
         if (request instanceof PutRequest put) {
-            values.add(put.getValue());
+            values.add(put.getValue().isEmpty() ? put.getKey() : put.getValue());
         } else if (request instanceof TxnRequest txn) {
             for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
                 for (RequestOp op : branch) {
-                    if (op.hasRequestPut()) values.add(op.getRequestPut().getValue());
+                    if (op.hasRequestPut()) values.addAll(values(op.getRequestPut()));
                     if (op.hasRequestTxn()) values.addAll(values(op.getRequestTxn()));
                 }
             }

@@ -1,0 +1,52 @@
+package io.actd.simulation.cluster;
+
+import com.google.protobuf.Message;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.persistence.operation.AuthInfo;
+import io.actd.protocol.PutMetadata;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request with its metadata.
+ *
+ * @param requestId the value of {@code actd-request-id}; null for none
+ */
+public record RpcRequest(
+        RpcMethod<?> method,
+        Message message,
+        AuthInfo user,
+        @Nullable String requestId,
+        PutMetadata putMetadata) {
+    private static final Map<Class<?>, RpcMethod<?>> METHODS = RpcMethods.all().stream()
+            .collect(Collectors.toMap(
+                    method -> method.prototype().getClass(), method -> method, (first, later) -> first));
+
+    /** Returns a request with all permissions, for the first method that takes this message. */
+    public static RpcRequest of(Message message) {
+        return of(Objects.requireNonNull(METHODS.get(message.getClass())), message);
+    }
+
+    /** Returns a request with all permissions. */
+    public static RpcRequest of(RpcMethod<?> method, Message message) {
+        return new RpcRequest(method, message, AuthInfo.MEMBER, null, PutMetadata.NONE);
+    }
+
+    /** Returns a copy with the permissions of this user. */
+    public RpcRequest as(String name) {
+        return new RpcRequest(method, message, new AuthInfo(name, 0), requestId, putMetadata);
+    }
+
+    /** Returns a copy with this request ID. */
+    public RpcRequest withId(String id) {
+        return new RpcRequest(method, message, user, id, putMetadata);
+    }
+
+    /** Returns a copy that asks for a TTL or a sequential key. */
+    public RpcRequest with(PutMetadata metadata) {
+        return new RpcRequest(method, message, user, requestId, metadata);
+    }
+}

@@ -1,0 +1,167 @@
+package io.actd.simulation.cluster;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.request.AuthConfig;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.Passwords;
+import io.actd.actors.request.RequestMetrics;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.RequestSettings;
+import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RpcException;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.simulation.scheduler.VirtualProcess;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * The adapter in front of a member's {@link RequestProcessor}, in place of the gRPC server. Each call has a connection of
+ * its own. A call fails with an {@link RpcException}, or with another exception if the actor system terminates.
+ */
+public final class SimulatedServer {
+    private static final RequestLimits LIMITS = new RequestLimits(1536 << 10, 128, 0);
+
+    private final VirtualProcess process;
+    private final Materializer materializer;
+    private final RequestProcessor processor;
+
+    SimulatedServer(VirtualProcess process, Materializer materializer, MemberApi member, Duration electionTimeout) {
+        this.process = process;
+        this.materializer = materializer;
+        var settings = new RequestSettings(
+                "simulated",
+                electionTimeout,
+                LIMITS,
+                true,
+                ByteString.EMPTY,
+                AuthConfig.DEFAULTS,
+                new PlainPasswords());
+        this.processor = new RequestProcessor(
+                Adapter.toTyped(materializer.system()), member, settings, new RequestMetrics() {}, null);
+    }
+
+    /** Returns the process of the member. */
+    public VirtualProcess process() {
+        return process;
+    }
+
+    /** Serves a request of the operator, who waits as long as it takes. Must run in the member's process. */
+    public CompletableFuture<Message> call(Message request) {
+        return call(RpcRequest.of(request), Duration.ofDays(1).toNanos(), new CompletableFuture<>());
+    }
+
+    /**
+     * Serves one request; the responses of a stream are merged into one. Must run in the member's process.
+     *
+     * @param cancelled completes when the client no longer waits
+     */
+    @SuppressWarnings("unchecked") // the message has the type that its method takes
+    public CompletableFuture<Message> call(RpcRequest request, long timeoutNanos, CompletableFuture<Done> cancelled) {
+        var method = (RpcMethod<Message>) request.method();
+        var caller = new Caller(
+                origin(cancelled),
+                new Caller.Credentials.Trusted(request.user()),
+                false,
+                null,
+                null,
+                request.requestId(),
+                process.nanoTime() + timeoutNanos,
+                request.putMetadata());
+        if (!method.descriptor().isServerStreaming())
+            return processor.serve(method, request.message(), caller, SimulatedServer::read);
+        var response = new CompletableFuture<Message>();
+        var merge = Flow.<Message>create()
+                .reduce((all, next) -> all.toBuilder().mergeFrom(next).build());
+        stream(
+                method,
+                Source.single(request.message()),
+                caller,
+                merge.map(response::complete),
+                response::completeExceptionally);
+        return response;
+    }
+
+    /** Serves a Watch RPC with all permissions, as fast as {@code reader} pulls, until it fails or is cancelled. */
+    public void watch(
+            Source<WatchRequest, NotUsed> requests,
+            Flow<Message, ?, NotUsed> reader,
+            CompletableFuture<Done> cancelled,
+            Consumer<Throwable> onFailure) {
+        stream(
+                RpcMethods.WATCH,
+                requests,
+                Caller.of(origin(cancelled), Caller.MEMBER.credentials()),
+                reader,
+                onFailure);
+    }
+
+    private Caller.Origin origin(CompletableFuture<Done> cancelled) {
+        return new Caller.Origin(null, processor.memory().forConnection(), new Caller.Lifetime(cancelled, cancelled));
+    }
+
+    /** Uses no materialized {@code CompletionStage}, because its dependent stages would run on the common pool. */
+    private <Q extends Message, T> void stream(
+            RpcMethod<Q> method,
+            Source<Q, NotUsed> requests,
+            Caller caller,
+            Flow<Message, T, NotUsed> reader,
+            Consumer<Throwable> onFailure) {
+        try {
+            var stream = processor
+                    .serve(method, requests, caller)
+                    .map(SimulatedServer::read)
+                    .via(reader)
+                    .viaMat(KillSwitches.<T>single(), Keep.right())
+                    .to(Sink.onComplete(end -> {
+                        if (end.isFailure()) onFailure.accept(end.failed().get());
+                    }))
+                    .run(materializer);
+            Objects.requireNonNull(caller.origin().lifetime()).closed().thenRun(stream::shutdown);
+        } catch (RpcException | IllegalStateException rejectedOrTerminating) {
+            onFailure.accept(rejectedOrTerminating);
+        }
+    }
+
+    private static Message read(ResponseBody body) {
+        try {
+            return body.readAll();
+        } finally {
+            body.close();
+        }
+    }
+
+    /** Replaces bcrypt, which has its own threads and randomness. */
+    private static final class PlainPasswords implements Passwords {
+        @Override
+        public CompletionStage<String> hash(String password) {
+            return CompletableFuture.completedFuture(password);
+        }
+
+        @Override
+        public CompletionStage<Boolean> matches(String password, String hash) {
+            return CompletableFuture.completedFuture(password.equals(hash));
+        }
+
+        @Override
+        public String newToken() {
+            return "simulated";
+        }
+    }
+}
