@@ -87,17 +87,21 @@ class SmallHeapTest {
     @ParameterizedTest
     @ValueSource(strings = {CHECKS, "/health/status/", "/services/", COREDNS})
     void largestAndMostKeys_endNoMember(String prefix) {
-        for (int i = 0; i < 110; i++) put(List.of(prefix + "a/large:" + i), RECORD.formatted(LARGE));
-        for (int i = 0; i < 110; i++) put(List.of(prefix + "a/rewritten:1"), RECORD.formatted(LARGE));
-        for (int i = 0; i < 3; i++) put(List.of(prefix + "a/" + i + LARGE), RECORD.formatted(""));
         awaitNewServices();
-        // Each label is a name in the zone.
-        putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted(""));
+        putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted("")); // each label is a name in the zone
         putMany(prefix + "a/many:", 20_000, RECORD.formatted(""));
+        // These find no room at first, so they are read again from the store. ByteString.concat copies only short keys.
+        var large = prefix + ("b".repeat(50) + ".").repeat(3) + "b/large:";
+        for (int i = 0; i < 110; i++) put(List.of(large + i), RECORD.formatted(LARGE));
         restart();
 
         deletePrefix(prefix + "a/");
+        awaitNewServices();
+        awaitMetric("actd_health_checks{status=\"skipped\"} 0");
 
+        for (int i = 0; i < 110; i++) put(List.of(large + 0), RECORD.formatted(LARGE));
+        for (int i = 0; i < 3; i++) put(List.of(large + i + LARGE), RECORD.formatted(""));
+        restart();
         awaitNewServices();
     }
 
@@ -133,12 +137,16 @@ class SmallHeapTest {
         member.relaunch();
         member.awaitReady();
         channel.resetConnectBackoff();
-        await("checks run", () -> {
+        awaitMetric("actd_health_checks{status=\"passing\"} " + services);
+    }
+
+    private void awaitMetric(String line) {
+        await(line, () -> {
             try (var page = URI.create("http://127.0.0.1:" + clientPort + "/metrics")
                     .toURL()
                     .openStream()) {
                 return new String(page.readAllBytes(), StandardCharsets.UTF_8)
-                        .contains("actd_health_checks{status=\"passing\"} 1\n");
+                        .contains(line + "\n");
             }
         });
     }

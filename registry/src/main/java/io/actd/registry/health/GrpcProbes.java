@@ -1,5 +1,7 @@
 package io.actd.registry.health;
 
+import java.util.EnumMap;
+import java.util.Map;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
@@ -9,33 +11,29 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 
-/** Probes of the standard gRPC health service, each on a new channel that closes with its result. */
+/** Probes of the standard gRPC health service, each on a new channel that closes with its result. Confined to the event loop. */
 final class GrpcProbes {
     private static final int MAX_RESPONSE_BYTES = 4 << 10;
 
-    private GrpcProbes() {}
+    /** Shared, because each holds a copy of the trust store outside the heap. */
+    private final Map<Probe.Tls, SslContext> contexts = new EnumMap<>(Probe.Tls.class);
 
     /** Passes if the service is SERVING. A channel to a socket address uses neither a resolver nor a proxy. */
-    static void check(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws SSLException {
+    void check(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws SSLException {
         var builder = NettyChannelBuilder.forAddress(address)
                 .overrideAuthority(probe.target().toString())
                 .userAgent("actd-health-check")
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry()
                 .directExecutor();
-        switch (probe.tls()) {
-            case OFF -> builder.usePlaintext();
-            case VERIFIED -> builder.useTransportSecurity();
-            case UNVERIFIED ->
-                builder.sslContext(GrpcSslContexts.forClient()
-                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                        .build());
-        }
+if (probe.tls() == Probe.Tls.OFF) builder.usePlaintext();
+else builder.sslContext(context(probe.tls()));
         var channel = builder.build();
         result.whenComplete((any, cancelled) -> channel.shutdownNow());
         var request = HealthCheckRequest.newBuilder().setService(probe.resource());
@@ -60,5 +58,13 @@ final class GrpcProbes {
                 result.complete(Result.of(false, "gRPC call ended without a response"));
             }
         });
+    }
+
+    private SslContext context(Probe.Tls tls) throws SSLException {
+        if (!contexts.containsKey(tls)) {
+            var trust = tls == Probe.Tls.VERIFIED ? null : InsecureTrustManagerFactory.INSTANCE;
+            contexts.put(tls, GrpcSslContexts.forClient().trustManager(trust).build());
+        }
+        return contexts.get(tls);
     }
 }

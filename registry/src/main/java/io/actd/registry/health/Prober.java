@@ -36,6 +36,7 @@ final class Prober implements AutoCloseable {
             1, new DefaultThreadFactory("actd-health-probes", true), NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final SocketProbes sockets = new SocketProbes(loop);
+private final GrpcProbes grpc = new GrpcProbes();
 
     /** A lookup blocks and cannot be cancelled. Without a queue, a slow one delays no other. */
     private final ExecutorService lookups = new ThreadPoolExecutor(
@@ -112,7 +113,7 @@ final class Prober implements AutoCloseable {
             switch (probe.type()) {
                 case TCP -> sockets.tcp(socket, result);
                 case HTTP -> sockets.http(probe, socket, result);
-                case GRPC -> GrpcProbes.check(probe, socket, result);
+                case GRPC -> grpc.check(probe, socket, result);
             }
         } catch (SSLException | RuntimeException e) {
             result.complete(SocketProbes.failure(e));
