@@ -9,11 +9,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member at one moment, for its health and version endpoints and for the headers of errors.
  *
+ * @param storeId the identity hash of the store, which a snapshot replaces
+ * @param leaderTerm the term in which this member leads; 0 if it does not
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */
 public record MemberInfo(
         long revision,
         long compactedRevision,
+        int storeId,
+        long leaderTerm,
         boolean hasLeader,
         boolean isLearner,
         boolean isCorrupt,
@@ -23,10 +27,13 @@ public record MemberInfo(
         @Nullable String storageVersion) {
     static MemberInfo of(ReadApi member) {
         var state = member.state();
+        var status = member.status();
         return new MemberInfo(
                 state.store().revision(),
                 state.store().compactedRevision(),
-                member.status().hasLeader(),
+                System.identityHashCode(state.store()),
+                status.isLeader() ? status.term() : 0,
+                status.hasLeader(),
                 member.isLearner(),
                 state.isCorrupt(),
                 state.auth().enabled(),

@@ -71,6 +71,9 @@ public final class RequestProcessor {
     private final LimitReporter limits;
     private final Map<MethodDescriptor, RequestMetrics.Rpc> counters = new ConcurrentHashMap<>();
 
+    /** Has the share of a connection, so that its small requests are served while clients exhaust a budget. */
+    private final Caller self;
+
     /** The last task of each kind of long work. */
     private final Map<Object, CompletableFuture<?>> queues = new ConcurrentHashMap<>();
 
@@ -89,6 +92,8 @@ public final class RequestProcessor {
         this.settings = settings;
         this.metrics = metrics;
         this.audit = audit;
+        this.self =
+                Caller.of(new Caller.Origin(null, member.memory().forConnection(), null), Caller.MEMBER.credentials());
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
         this.proposer = new Proposer(member, settings.limits(), system.executionContext());
@@ -161,7 +166,7 @@ public final class RequestProcessor {
      * @param term the only term in which this member may append a command, as its leader; 0 for any
      */
     public <R extends Message> CompletableFuture<R> call(Operation operation, long term, Class<R> responseType) {
-        var call = new Call(this, operation, Caller.MEMBER, null);
+        var call = new Call(this, operation, self, null);
         call.term = term;
         return respond(call, DONE, body -> small(body, responseType));
     }
@@ -169,7 +174,7 @@ public final class RequestProcessor {
     /** Like {@link #call}, for a stream. Each materialization is a new call. */
     public Source<ResponseBody, NotUsed> stream(StreamOperation operation) {
         return Source.single(operation).flatMapConcat(same -> {
-            var call = new Call(this, operation, Caller.MEMBER, null);
+            var call = new Call(this, operation, self, null);
             return open(call).via(new StreamLifecycle(call, response -> {}));
         });
     }

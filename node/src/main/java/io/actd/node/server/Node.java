@@ -26,6 +26,7 @@ import io.actd.registry.health.HealthChecker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -71,6 +72,8 @@ public final class Node {
     private final IdentityResolver identityResolver;
 
     private volatile boolean stopping;
+
+    private volatile @Nullable LocalClient localClient;
 
     Node(NodeConfig config, Security security, Failpoints failpoints, HostProcess host, ShutdownThread shutdownThread) {
         var clock = host.clock();
@@ -212,6 +215,7 @@ public final class Node {
         var openedMember = opened.join();
         metrics.bind(openedMember);
         var processor = listeners.bindMember(openedMember);
+        localClient = new LocalClient(system, processor);
         // Until the member is ready its store may lag, which is better than no answer only if there is no leader.
         listeners.openDns(
                 localClient(),
@@ -237,7 +241,7 @@ public final class Node {
 
     /** Returns a client with the member's own authority, as DNS and health checks use it. */
     public LocalClient localClient() {
-        return new LocalClient(system, opened.join());
+        return Objects.requireNonNull(localClient);
     }
 
     private void startHealthChecks() {

@@ -167,6 +167,17 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
+    @Test
+    void registry_reachesTheMemberOnlyThroughRequests() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.actd.registry..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io.actd.*\\.(StateMachine|State|MvccStore|WatchHub|\\w+Api)")
+                .check(SERVER);
+    }
+
     /** The code that the simulation runs, which must be deterministic. */
     private static DescribedPredicate<JavaClass> simulated() {
         return JavaClass.Predicates.resideInAnyPackage(RAFT, PERSISTENCE, ACTORS)

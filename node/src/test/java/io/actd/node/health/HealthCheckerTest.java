@@ -3,14 +3,13 @@ package io.actd.node.health;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.actd.node.health.CheckedMember.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.node.Actd;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.KVGrpc;
@@ -172,10 +171,23 @@ class HealthCheckerTest {
         var deposed = assertThrows(
                 CompletionException.class, () -> LateWrite.publish(member.local(), term - 1, "web/a:0", current));
 
-        assertEquals(
-                EtcdError.LEADER_CHANGED,
-                assertInstanceOf(RequestException.class, deposed.getCause()).error());
+        assertEquals(EtcdError.LEADER_CHANGED.text(), deposed.getCause().getMessage());
         assertEquals(List.of(), member.list("/late/"));
+    }
+
+    @Test
+    void clientsExhaustTheMemoryForCalls_stillRemovesAFailingInstance() {
+        member.define(id, 0);
+        member.awaitPassing(id);
+        var calls = member.api().memory().of(MemoryBudgets.Budget.CALLS);
+        long bytes = calls.limitBytes();
+        calls.acquire(bytes);
+        try {
+            target.status = 503;
+            await("no instance", () -> member.list("/svc/").isEmpty());
+        } finally {
+            calls.release(bytes);
+        }
     }
 
     @Test

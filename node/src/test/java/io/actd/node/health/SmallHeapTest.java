@@ -145,8 +145,7 @@ class SmallHeapTest {
             try (var page = URI.create("http://127.0.0.1:" + clientPort + "/metrics")
                     .toURL()
                     .openStream()) {
-                return new String(page.readAllBytes(), StandardCharsets.UTF_8)
-                        .contains(line + "\n");
+                return new String(page.readAllBytes(), StandardCharsets.UTF_8).contains(line + "\n");
             }
         });
     }

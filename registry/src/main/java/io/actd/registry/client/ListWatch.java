@@ -2,9 +2,9 @@ package io.actd.registry.client;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.actd.actors.request.RpcException;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.RequestException;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.time.Duration;
@@ -91,19 +91,19 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
     }
 
     private Source<Update, ?> from(long revision) {
-        var replaced = client.storeReplaced();
+        int storeId = client.processor().info().storeId();
         var lists = Source.from(prefixes).flatMapConcat(prefix -> client.list(KeyRange.ofPrefix(prefix), revision)
                 .mapConcat(page -> updates(prefix, page, true)));
         return Source.<Update>single(new ListStarted())
                 .concatLazy(lists)
                 .concatLazy(Source.single(new ListEnded()))
-                .concatLazy(Source.lazySource(() -> watch(revision + 1, replaced)));
+                .concatLazy(Source.lazySource(() -> watch(revision + 1, storeId)));
     }
 
     /** Completes as soon as one of the watches ends, or another list is due. */
-    private Source<Update, ?> watch(long startRevision, BooleanSupplier replaced) {
+    private Source<Update, ?> watch(long startRevision, int storeId) {
         Source<Update, ?> all = Source.tick(POLL_INTERVAL, POLL_INTERVAL, List.<Update>of())
-                .takeWhile(none -> !replaced.getAsBoolean() && !relist.getAsBoolean())
+                .takeWhile(none -> storeId == client.processor().info().storeId() && !relist.getAsBoolean())
                 .mapConcat(none -> none);
         for (var prefix : prefixes) {
             var events = client.watch(KeyRange.ofPrefix(prefix), startRevision)
@@ -132,8 +132,10 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
     }
 
     private static boolean report(Throwable failure) {
-        if (!(failure instanceof RequestException rejected && rejected.error() == EtcdError.STOPPED))
-            LoggerFactory.getLogger(ListWatch.class).warn("failed to read the keys of services; retrying", failure);
+        var error = RpcException.of(failure);
+        if (!error.is(EtcdError.STOPPED))
+            LoggerFactory.getLogger(ListWatch.class)
+                    .warn("failed to read the keys of services; retrying: {}", error.getMessage());
         return true;
     }
 }

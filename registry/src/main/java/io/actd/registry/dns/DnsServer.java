@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.KillSwitch;
 import org.xbill.DNS.Name;
 
@@ -48,11 +47,10 @@ public final class DnsServer {
         var parsers = parsers(settings, parser);
         var updater = new ZoneUpdater(parsers, () -> new Zone(origin, parser.apex(nameServer)), environment, metrics);
         var responder = new Responder(origin, () -> serving.getAsBoolean() ? updater.zone() : null, metrics);
-        var executor = client.system().dispatchers().lookup(DispatcherSelector.fromConfig("actd.registry-dispatcher"));
         var loaded = new CompletableFuture<Boolean>();
         this.ports = new DnsPorts(responder, metrics, MAX_CONNECTIONS, IDLE_TIMEOUT);
         this.updates = new ListWatch(client, List.copyOf(parsers.keySet()), false, updater::hasRoomForSkippedKeys)
-                .start(update -> CompletableFuture.runAsync(() -> updater.apply(update), executor)
+                .start(update -> CompletableFuture.runAsync(() -> updater.apply(update), client.executor())
                         .thenRun(() -> {
                             if (updater.zone() != null) loaded.complete(true);
                         }));

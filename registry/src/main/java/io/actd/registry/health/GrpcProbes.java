@@ -1,7 +1,5 @@
 package io.actd.registry.health;
 
-import java.util.EnumMap;
-import java.util.Map;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
@@ -10,10 +8,12 @@ import io.actd.registry.health.Probe.Result;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 
@@ -32,8 +32,8 @@ final class GrpcProbes {
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry()
                 .directExecutor();
-if (probe.tls() == Probe.Tls.OFF) builder.usePlaintext();
-else builder.sslContext(context(probe.tls()));
+        if (probe.tls() == Probe.Tls.OFF) builder.usePlaintext();
+        else builder.sslContext(context(probe.tls()));
         var channel = builder.build();
         result.whenComplete((any, cancelled) -> channel.shutdownNow());
         var request = HealthCheckRequest.newBuilder().setService(probe.resource());

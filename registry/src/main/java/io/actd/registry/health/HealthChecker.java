@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Senders: its timers; its {@link ListWatch}; the probes and writes of its checks; the shutdown.
  *
  * <p>Limits: {@value #MAX_CHECKS} checks, one update with its removals, and one read at a time. It waits for that read, so it
- * has a thread of its own.
+ * runs on a dispatcher for blocking work.
  *
  * <p>On failure: restarted, and continues from the stored state.
  */
@@ -163,7 +163,7 @@ public final class HealthChecker {
     }
 
     private void onTick() {
-        long term = client.leaderTerm();
+        long term = client.processor().info().leaderTerm();
         if (leadership != null && leadership.store().term() != term) endTerm();
         if (leadership != null || term == 0) return;
         var store = new CheckStore(client, term, servicePrefix);

@@ -36,7 +36,7 @@ final class Prober implements AutoCloseable {
             1, new DefaultThreadFactory("actd-health-probes", true), NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final SocketProbes sockets = new SocketProbes(loop);
-private final GrpcProbes grpc = new GrpcProbes();
+    private final GrpcProbes grpc = new GrpcProbes();
 
     /** A lookup blocks and cannot be cancelled. Without a queue, a slow one delays no other. */
     private final ExecutorService lookups = new ThreadPoolExecutor(
