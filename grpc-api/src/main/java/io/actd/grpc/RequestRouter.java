@@ -21,22 +21,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Always produces a response, because the transport does not expect its handler to fail.
  */
-final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+record RequestRouter(
+        GrpcHandler grpcHandler, HttpEndpoints httpEndpoints, Materializer materializer, TrafficType traffic)
+        implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
-
-    private final GrpcHandler grpcHandler;
-    private final HttpEndpoints httpEndpoints;
-    private final Materializer materializer;
-
-    private final TrafficType traffic;
-
-    RequestRouter(
-            GrpcHandler grpcHandler, HttpEndpoints httpEndpoints, Materializer materializer, TrafficType traffic) {
-        this.traffic = traffic;
-        this.grpcHandler = grpcHandler;
-        this.httpEndpoints = httpEndpoints;
-        this.materializer = materializer;
-    }
 
     @Override
     public CompletionStage<HttpResponse> apply(HttpRequest request) {

@@ -11,6 +11,8 @@ import io.actd.actors.guardian.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.StorageSettings;
+import io.actd.actors.peer.PeerNetwork;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.FrameValidator;
@@ -139,7 +141,8 @@ public final class TestServer implements AutoCloseable {
         var system = ActorSystem.create(
                 Member.create(
                         memberConfig(dir, quotaBytes),
-                        MemberDependencies.alone(environment, MemberMetrics.NONE),
+                        new MemberDependencies(
+                                environment, StorageSettings.DEFAULT, PeerNetwork.NONE, MemberMetrics.NONE),
                         opened -> {},
                         ready),
                 "actd",

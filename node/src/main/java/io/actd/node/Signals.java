@@ -9,19 +9,6 @@ import org.slf4j.LoggerFactory;
 final class Signals {
     private static final Logger log = LoggerFactory.getLogger(Signals.class);
 
-    private enum StopSignal {
-        TERM(15, "terminated"),
-        INT(2, "interrupt");
-
-        private final int number;
-        private final String description;
-
-        StopSignal(int number, String description) {
-            this.number = number;
-            this.description = description;
-        }
-    }
-
     private Signals() {}
 
     /**
@@ -30,19 +17,20 @@ final class Signals {
      */
     static void handle(Runnable stop) {
         var stopping = new AtomicBoolean();
-        for (var known : StopSignal.values()) {
-            handle(known.name(), () -> {
-                var status = ProcessHandle.current().pid() == 1 ? 0 : 128 + known.number;
-                if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(status);
-                log.atInfo().addKeyValue("signal", known.description).log("received signal; shutting down");
-                // The signal thread is a daemon: if it ran the shutdown, the JVM would exit as soon as the member has
-                // stopped.
-                Thread.ofPlatform().name("shutdown").daemon(false).start(() -> {
-                    stop.run();
-                    System.exit(status);
-                });
-            });
-        }
+        handle("TERM", () -> onSignal(15, "terminated", stopping, stop));
+        handle("INT", () -> onSignal(2, "interrupt", stopping, stop));
+    }
+
+    private static void onSignal(int number, String description, AtomicBoolean stopping, Runnable stop) {
+        var status = ProcessHandle.current().pid() == 1 ? 0 : 128 + number;
+        if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(status);
+        log.atInfo().addKeyValue("signal", description).log("received signal; shutting down");
+        // The signal thread is a daemon: if it ran the shutdown, the JVM would exit as soon as the member has
+        // stopped.
+        Thread.ofPlatform().name("shutdown").daemon(false).start(() -> {
+            stop.run();
+            System.exit(status);
+        });
     }
 
     /** Uses reflection: {@code sun.misc.Signal} is supported, but javac's warning about it cannot be suppressed. */

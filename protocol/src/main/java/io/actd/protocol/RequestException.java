@@ -1,13 +1,9 @@
 package io.actd.protocol;
 
-import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link EtcdError} as an exception, for code that cannot return an {@link Outcome}. It has no stack trace. */
 public final class RequestException extends RuntimeException {
-    @Serial
-    private static final long serialVersionUID = 1L;
-
     private final EtcdError error;
     private final String detail;
 

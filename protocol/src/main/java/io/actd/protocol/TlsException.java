@@ -2,8 +2,6 @@ package io.actd.protocol;
 
 /** Thrown if a certificate, key, CA file or CRL is unusable. The message names the file and the problem. */
 public final class TlsException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     /** Creates an exception whose message is shown to the user as it is. */
     public TlsException(String message) {
         super(message);

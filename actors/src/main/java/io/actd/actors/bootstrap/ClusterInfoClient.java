@@ -13,15 +13,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** Queries the {@link ClusterInfoService} of a member at one of its peer URLs. Thread-safe. */
-public final class ClusterInfoClient {
+public record ClusterInfoClient(TcpNetwork network) {
     private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(10);
-
-    private final TcpNetwork network;
-
-    /** Creates a client that opens one connection per request on this network. */
-    public ClusterInfoClient(TcpNetwork network) {
-        this.network = network;
-    }
 
     /**
      * Sends one request. The result completes on the network's event loop, and fails if the member is unreachable or

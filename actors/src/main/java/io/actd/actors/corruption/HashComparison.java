@@ -1,5 +1,6 @@
 package io.actd.actors.corruption;
 
+import com.google.common.collect.Maps;
 import io.actd.persistence.state.cluster.MemberIds;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -98,11 +99,7 @@ final class HashComparison {
     }
 
     private Set<Long> membersDifferingFrom(int hash) {
-        var others = new HashSet<Long>();
-        hashes.forEach((member, memberHash) -> {
-            if (memberHash != hash) others.add(member);
-        });
-        return others;
+        return new HashSet<>(Maps.filterValues(hashes, other -> other != hash).keySet());
     }
 
     @Override

@@ -10,9 +10,4 @@ import io.actd.persistence.environment.Environment;
  * @param network connects it to the other members
  */
 public record MemberDependencies(
-        Environment environment, StorageSettings storage, PeerNetwork network, MemberMetrics metrics) {
-    /** Returns the dependencies of a single-member cluster with production storage settings. */
-    public static MemberDependencies alone(Environment environment, MemberMetrics metrics) {
-        return new MemberDependencies(environment, StorageSettings.DEFAULT, PeerNetwork.NONE, metrics);
-    }
-}
+        Environment environment, StorageSettings storage, PeerNetwork network, MemberMetrics metrics) {}

@@ -15,18 +15,9 @@ import org.jspecify.annotations.Nullable;
  * It guards against mistakes but guarantees nothing, because it counts only the peers that are currently connected to
  * this member.
  */
-public final class ReconfigurationChecks {
+public record ReconfigurationChecks(long self, PeerConnections connections) {
     /** A peer counts as healthy once it has been connected for this long (spec OP-55). */
     private static final long HEALTHY_NANOS = Duration.ofSeconds(5).toNanos();
-
-    private final long self;
-    private final PeerConnections connections;
-
-    /** Creates the checks of the member with the ID {@code self}. */
-    public ReconfigurationChecks(long self, PeerConnections connections) {
-        this.self = self;
-        this.connections = connections;
-    }
 
     /** Returns the error, or null if the change may be proposed. */
     public @Nullable EtcdError check(MemberChange change, List<Member> members) {

@@ -20,16 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** Opens connections to the {@link PeerPort}s of other processes. Resolves the host name again for each one. Thread-safe. */
-final class Dialer {
+record Dialer(PeerIo io, TlsProvider tls) {
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
-
-    private final PeerIo io;
-    private final TlsProvider tls;
-
-    Dialer(PeerIo io, TlsProvider tls) {
-        this.io = io;
-        this.tls = tls;
-    }
 
     /**
      * Connects and performs the handshake. The connection is closed if the result fails or is cancelled.

@@ -1,7 +1,6 @@
 package io.actd.actors.peer;
 
 import io.actd.protocol.peer.PeerProto.ChannelType;
-import io.actd.protocol.peer.PeerProto.Hello;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import java.time.Duration;
@@ -55,14 +54,6 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private record Closed(PeerConnection connection) implements Command {}
 
-    /** The actor's view of the transport. */
-    interface Connector {
-        CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type);
-
-        /** The actor now sends to this process. */
-        void onConnected(Hello process);
-    }
-
     /** A pending or completed dial attempt. */
     private record Attempt(PeerUrl url, CompletableFuture<PeerConnection> result) {
         @Nullable
@@ -77,20 +68,21 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private final long id;
     private final PeerContext peers;
-    private final Connector connector;
+    private final TcpTransport transport;
     private final PipelineChannel pipeline;
     private final StreamChannel stream;
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
     private List<PeerUrl> urls;
     private long lostReportedNanos;
 
-    private Peer(ActorContext<Command> context, long id, List<PeerUrl> urls, PeerContext peers, Connector connector) {
+    private Peer(
+            ActorContext<Command> context, long id, List<PeerUrl> urls, PeerContext peers, TcpTransport transport) {
         super(context);
         context.setLoggerName(Peer.class);
         this.id = id;
         this.urls = urls;
         this.peers = peers;
-        this.connector = connector;
+        this.transport = transport;
         this.pipeline = new PipelineChannel(peers);
         this.stream = new StreamChannel(
                 context.getSystem().settings().config().getInt("actd.peer.stream-queue-size"), pipeline, peers);
@@ -99,8 +91,8 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         onDial(ChannelType.PIPELINE);
     }
 
-    static Behavior<Command> create(long id, List<PeerUrl> urls, PeerContext peers, Connector connector) {
-        return Behaviors.setup(context -> new Peer(context, id, urls, peers, connector));
+    static Behavior<Command> create(long id, List<PeerUrl> urls, PeerContext peers, TcpTransport transport) {
+        return Behaviors.setup(context -> new Peer(context, id, urls, peers, transport));
     }
 
     @Override
@@ -174,7 +166,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         }
         var last = attempts.get(type);
         var url = urls.get(last == null ? 0 : (urls.indexOf(last.url()) + 1) % urls.size());
-        var result = connector.dial(id, url, type);
+        var result = transport.dial(id, url, type);
         attempts.put(type, new Attempt(url, result));
         getContext()
                 .pipeToSelf(
@@ -203,7 +195,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
                     .atInfo()
                     .addKeyValue("remote-peer-id", Long.toHexString(id))
                     .log("established TCP streaming connection with remote peer");
-            connector.onConnected(connection.remote);
+            transport.onConnected(connection.remote);
         }
         channel.add(connection);
         var self = getContext().getSelf();

@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import com.google.common.base.Throwables;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -77,8 +78,7 @@ final class PeerIo implements AutoCloseable {
 
     /** Returns an error's text for the log, truncated because it may quote untrusted input. */
     static String describe(Throwable error) {
-        var root = error;
-        while (root.getCause() != null) root = root.getCause();
+        var root = Throwables.getRootCause(error);
         var text =
                 switch (root) {
                     case TimeoutException e -> "timed out";

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.Props;
  * <p>A connection from an unknown member ID is read, because that member may have joined while this one was down.
  * Nothing is sent to it until it is {@linkplain #introduce introduced}.
  */
-final class TcpTransport implements PeerTransport, Peer.Connector {
+final class TcpTransport implements PeerTransport {
     /** With this many known peers, further introductions are ignored. */
     private static final int MAX_PEERS = 64;
 
@@ -146,8 +146,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
         accepted.remove(connection);
     }
 
-    @Override
-    public CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type) {
+    CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type) {
         var request = HandshakeRequest.newBuilder()
                 .setOpenChannel(OpenChannel.newBuilder()
                         .setSender(hello)
@@ -163,8 +162,8 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
         });
     }
 
-    @Override
-    public void onConnected(Hello process) {
+    /** Called when a {@link Peer} starts to send to this process. */
+    void onConnected(Hello process) {
         reachabilityMonitor.tell(new ReachabilityMonitor.Announced(process.getMemberId(), process.getArteryUrl()));
     }
 }

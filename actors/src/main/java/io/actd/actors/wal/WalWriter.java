@@ -2,6 +2,7 @@ package io.actd.actors.wal;
 
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalJournal;
+import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.SnapshotMetadata;
@@ -78,12 +79,8 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
 
     @Override
     public CommandHandler<Append, WalBatch, Replay> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Append.class, append -> Effect()
-                        .persist(append.batch())
-                        .thenRun(state -> owner.tell(new Persisted(append.batchId()))))
-                .build();
+        return (replay, append) ->
+                Effect().persist(append.batch()).thenRun(state -> owner.tell(new Persisted(append.batchId())));
     }
 
     @Override

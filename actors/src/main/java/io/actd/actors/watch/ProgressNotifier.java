@@ -6,25 +6,12 @@ import java.util.function.Consumer;
 /**
  * Sends the progress notifications of one {@link WatchStream} (spec W-21 to W-24). It queries the hub first, because
  * the hub's response arrives after every event up to the revision that it reports.
+ *
+ * @param watches a live view of the stream's watches
+ * @param queryHub requests the hub's published revision; the argument is true for a client's progress request
  */
-final class ProgressNotifier {
-    private final Collection<Watcher> watches;
-    private final WatchSource source;
-    private final ResponseQueue outgoing;
-    private final Consumer<Boolean> queryHub;
-
-    /**
-     * @param watches a live view of the stream's watches
-     * @param queryHub requests the hub's published revision; the argument is true for a client's progress request
-     */
-    ProgressNotifier(
-            Collection<Watcher> watches, WatchSource source, ResponseQueue outgoing, Consumer<Boolean> queryHub) {
-        this.watches = watches;
-        this.source = source;
-        this.outgoing = outgoing;
-        this.queryHub = queryHub;
-    }
-
+record ProgressNotifier(
+        Collection<Watcher> watches, WatchSource source, ResponseQueue outgoing, Consumer<Boolean> queryHub) {
     /**
      * Handles a progress request. Returns false if it gets no response: there is no watch, or an unsynced one (spec
      * W-23).

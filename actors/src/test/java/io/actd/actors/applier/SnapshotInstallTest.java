@@ -138,7 +138,7 @@ class SnapshotInstallTest {
     private ReceivedSnapshot received() {
         var flush = leader.beginFlush();
         if (flush != null) flush.run();
-        try (var encoder = SnapshotEncoder.of(leader, 9)) {
+        try (var encoder = SnapshotEncoder.of(leader, 9, SnapshotEncoder.CHUNK_BYTES)) {
             try (var restorer = stores.newRestorer(9, encoder.metadata())) {
                 SnapshotEncoder.Chunk chunk;
                 do {

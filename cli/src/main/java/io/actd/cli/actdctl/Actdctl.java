@@ -3,6 +3,7 @@ package io.actd.cli.actdctl;
 import static picocli.CommandLine.ScopeType.INHERIT;
 
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import io.actd.cli.common.CommandGroup;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmResponse;

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;

@@ -4,6 +4,7 @@ import io.actd.cli.actdutl.OfflineBackupCommands;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.RetentionPolicy;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.actd.cli.actdctl;
 import com.google.common.math.Stats;
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.ProgressBar;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;

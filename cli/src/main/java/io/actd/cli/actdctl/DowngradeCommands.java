@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import io.actd.cli.common.CommandGroup;
 import io.actd.protocol.api.DowngradeRequest;
 import io.actd.protocol.api.DowngradeRequest.DowngradeAction;
 import io.actd.protocol.api.MaintenanceGrpc;

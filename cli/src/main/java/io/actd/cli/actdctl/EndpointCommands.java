@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.api.AlarmRequest;
@@ -205,7 +206,6 @@ final class EndpointCommands extends CommandGroup {
             name = "hashkv",
             description = "Prints the key-value hash of each endpoint. At the same revision, all members must agree.")
     static final class HashKv extends Report<HashKVResponse> {
-
         @Option(names = "--rev", description = "last revision to hash (default: current)")
         long revision;
 

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
+import io.actd.cli.common.CommandGroup;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleDeleteRequest;

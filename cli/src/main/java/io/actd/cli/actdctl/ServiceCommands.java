@@ -3,6 +3,7 @@ package io.actd.cli.actdctl;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;

@@ -1,6 +1,8 @@
 package io.actd.cli.actdctl;
 
+import com.google.common.hash.Hashing;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.ProgressBar;
 import io.actd.cli.rpc.RpcClient;
@@ -15,8 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -78,14 +78,14 @@ final class SnapshotCommands extends CommandGroup {
             try (var out = FileChannel.open(part, options, ownerOnly);
                     var stream = client.stream(MaintenanceGrpc.getSnapshotMethod())) {
                 stream.send(SnapshotRequest.getDefaultInstance(), true);
-                var sha256 = MessageDigest.getInstance("SHA-256");
+                var sha256 = Hashing.sha256().newHasher();
                 byte[] last = {};
                 var version = "";
                 ProgressBar progress = null;
                 for (var next = stream.next(nanos); next != null; next = stream.next(nanos)) {
                     var bytes = next.getBlob().toByteArray();
                     if (progress == null) progress = new ProgressBar("saving", next.getRemainingBytes() + bytes.length);
-                    sha256.update(last);
+                    sha256.putBytes(last);
                     for (var rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) out.write(rest);
                     last = bytes;
                     version = next.getVersion();
@@ -93,14 +93,12 @@ final class SnapshotCommands extends CommandGroup {
                 }
                 if (progress != null) progress.close();
                 // The last chunk is the checksum of all earlier ones.
-                if (!Arrays.equals(last, sha256.digest())) {
+                if (!Arrays.equals(last, sha256.hash().asBytes())) {
                     throw new IOException(
                             "sha256 checksum not found [bytes: " + out.size() + "]: the snapshot is incomplete");
                 }
                 out.force(true);
                 return version;
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException(e);
             }
         }
     }

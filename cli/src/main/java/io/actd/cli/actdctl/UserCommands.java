@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -140,7 +141,6 @@ final class UserCommands extends CommandGroup {
 
     @Command(name = "passwd", description = "Changes the password of a user: passwd NAME.")
     static final class Passwd extends PasswordCommand {
-
         @Override
         int run() {
             requireArgs(1, 1, "user passwd command requires user name as its argument");

@@ -1,6 +1,7 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;
@@ -32,7 +33,7 @@ import picocli.CommandLine.ScopeType;
             HelpCommand.class,
             ManCommand.class
         })
-public final class Actdutl implements Runnable {
+public final class Actdutl extends CommandGroup {
     @Option(
             names = {"-w", "--write-out"},
             paramLabel = "FORMAT",
@@ -50,14 +51,6 @@ public final class Actdutl implements Runnable {
 
     @Option(names = "--version", versionHelp = true, description = "prints the version")
     boolean version;
-
-    @picocli.CommandLine.Spec
-    picocli.CommandLine.Model.@org.jspecify.annotations.Nullable CommandSpec spec;
-
-    @Override
-    public void run() {
-        if (spec != null) spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     /** Returns the text for {@code format}. */
     static String selectFormat(String format, String simple, String json, String fields, String table) {

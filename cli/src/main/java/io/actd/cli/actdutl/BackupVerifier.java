@@ -96,7 +96,9 @@ final class BackupVerifier {
 
     private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse serverHash) throws IOException {
         // For a revision it has compacted, the server's hash covers records that the snapshot lacks.
-        if (compacted(snapshot) > serverHash.getCompactRevision()) return;
+        try (var store = StoreFile.open(snapshot.path())) {
+            if (store.compactedRevision() > serverHash.getCompactRevision()) return;
+        }
         long revision = serverHash.getHashRevision();
         var replayed = RevisionRecords.hashKv(
                 records -> replay(series, snapshot, revision, records), serverHash.getCompactRevision(), revision);
@@ -106,19 +108,6 @@ final class BackupVerifier {
                     + Integer.toUnsignedString(serverHash.getHash()));
         }
         hashes++;
-    }
-
-    /** Returns the snapshot's compact revision; -1 if it was never compacted. */
-    private static long compacted(SavedSnapshot snapshot) throws IOException {
-        var revision = new long[] {-1};
-        try (var store = StoreFile.open(snapshot.path())) {
-            store.file()
-                    .read(
-                            "meta",
-                            (key, value) ->
-                                    revision[0] = Math.max(revision[0], RevisionRecords.compactedRevision(key, value)));
-        }
-        return revision[0];
     }
 
     private static void replay(

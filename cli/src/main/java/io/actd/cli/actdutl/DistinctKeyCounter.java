@@ -1,5 +1,7 @@
 package io.actd.cli.actdutl;
 
+import com.google.common.hash.Hashing;
+
 /**
  * Counts distinct keys by their 64-bit hashes, using 16 to 32 bytes per key. A collision is unlikely even among a
  * billion keys.
@@ -9,10 +11,7 @@ final class DistinctKeyCounter {
     private int size;
 
     private static long hash(byte[] key) {
-        long hash = 0xcbf29ce484222325L;
-        for (byte b : key) hash = (hash ^ b) * 0x100000001b3L;
-        hash = (hash ^ hash >>> 33) * 0xff51afd7ed558ccdL;
-        hash ^= hash >>> 33;
+        long hash = Hashing.farmHashFingerprint64().hashBytes(key).asLong();
         return hash == 0 ? 1 : hash;
     }
 

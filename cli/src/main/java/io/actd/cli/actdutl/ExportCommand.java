@@ -1,16 +1,13 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "export",
@@ -21,11 +18,7 @@ import picocli.CommandLine.Spec;
             "Prefix quotas, request IDs and the times of revisions are not exported, because etcd cannot keep them."
         },
         footer = {"", "Example:", "  actdutl export /var/lib/actd --data-dir /var/lib/etcd"})
-final class ExportCommand implements Runnable {
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
+final class ExportCommand extends LocalCommand {
     @Parameters(paramLabel = "DIR", description = "the actd data directory")
     @Nullable
     Path from;
@@ -42,17 +35,11 @@ final class ExportCommand implements Runnable {
     Path walDir;
 
     @Override
-    public void run() {
+    protected void run() throws IOException {
         var actd = Objects.requireNonNull(from);
         var target = dataDir == null ? actd.resolveSibling(actd.getFileName() + ".etcd") : dataDir;
-        try {
-            var result = new Exporter(actd, walDir).writeTo(target);
-            var err = Objects.requireNonNull(spec).commandLine().getErr();
-            err.println("exported " + actd + " to " + target + ", applied up to entry " + result.index());
-            result.omitted().forEach(what -> err.println("etcd cannot keep " + what));
-            err.flush();
-        } catch (IOException e) {
-            throw CommandException.error(CommandRunner.reason(e));
-        }
+        var result = new Exporter(actd, walDir).writeTo(target);
+        printError("exported " + actd + " to " + target + ", applied up to entry " + result.index());
+        result.omitted().forEach(what -> printError("etcd cannot keep " + what));
     }
 }

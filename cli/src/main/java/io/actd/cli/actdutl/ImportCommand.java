@@ -1,16 +1,13 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "import",
@@ -26,11 +23,7 @@ import picocli.CommandLine.Spec;
             "  actdutl import /var/lib/etcd --data-dir /var/lib/actd",
             "  actd --name m1 --data-dir /var/lib/actd ...      # plus etcd's other flags"
         })
-final class ImportCommand implements Runnable {
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
+final class ImportCommand extends LocalCommand {
     @Parameters(paramLabel = "DIR", description = "the etcd data directory")
     @Nullable
     Path from;
@@ -47,16 +40,10 @@ final class ImportCommand implements Runnable {
     Path walDir;
 
     @Override
-    public void run() {
+    protected void run() throws IOException {
         var etcd = Objects.requireNonNull(from);
         var target = dataDir == null ? etcd.resolveSibling(etcd.getFileName() + ".actd") : dataDir;
-        try {
-            long index = new Importer(etcd, walDir).writeTo(target);
-            var err = Objects.requireNonNull(spec).commandLine().getErr();
-            err.println("imported " + etcd + " to " + target + ", applied up to entry " + index);
-            err.flush();
-        } catch (IOException e) {
-            throw CommandException.error(CommandRunner.reason(e));
-        }
+        long index = new Importer(etcd, walDir).writeTo(target);
+        printError("imported " + etcd + " to " + target + ", applied up to entry " + index);
     }
 }

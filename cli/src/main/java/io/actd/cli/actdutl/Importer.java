@@ -4,10 +4,7 @@ import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.state.ConsistentIndexReader;
-import io.actd.persistence.wal.CorruptWalException;
-import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
-import io.actd.persistence.wal.WalWriteException;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,14 +29,14 @@ record Importer(Path dataDir, @Nullable Path walDir) {
         }
         try (var created = DataDirBuilder.begin(target, null)) {
             SnapshotMetadata snapshotMetadata;
-            try (var etcd = StoreFile.open(store(readWal(wal)));
+            try (var etcd = StoreFile.open(store(StoppedMember.readWal(wal)));
                     var store = created.newStore()) {
                 etcd.read("importing", store::put);
                 snapshotMetadata = store.finish();
                 if (!etcd.file().isUnchanged()) throw modifiedDuringImport();
             }
             // If etcd is running, its WAL may have grown since the first read, which is harmless.
-            var log = readWal(wal);
+            var log = StoppedMember.readWal(wal);
             if (log.snapshot().index() > snapshotMetadata.index()) throw modifiedDuringImport();
             created.finish(snapshotMetadata, WalTail.after(snapshotMetadata.index(), log), null);
             return snapshotMetadata.index();
@@ -49,14 +46,6 @@ record Importer(Path dataDir, @Nullable Path walDir) {
     private CommandException modifiedDuringImport() {
         return CommandException.error(
                 dataDir + " was modified during the import: stop etcd or its clients, and try again");
-    }
-
-    private static WalRecovery readWal(Path directory) {
-        try {
-            return Wal.read(DataDirBuilder.ENVIRONMENT.disk(), directory);
-        } catch (CorruptWalException | WalWriteException e) {
-            throw CommandException.error(String.valueOf(e.getMessage()));
-        }
     }
 
     /** Returns {@code db}, or the leader's snapshot if etcd stopped while installing it (spec FM-46). */

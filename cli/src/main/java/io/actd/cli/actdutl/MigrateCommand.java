@@ -1,23 +1,18 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.LocalCommand;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code migrate}: exists for scripts that call it before they change the version of etcd (spec ctl.md §8). */
 @Command(name = "migrate", description = "Has no effect: all versions of actd use the same storage format.")
-final class MigrateCommand implements Runnable {
+final class MigrateCommand extends LocalCommand {
     /** The storage version that actd writes. */
     private static final String VERSION = "3.7";
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the actd data directory")
     @Nullable
@@ -30,7 +25,7 @@ final class MigrateCommand implements Runnable {
     boolean force;
 
     @Override
-    public void run() {
+    protected void run() {
         new StoppedMember(Objects.requireNonNull(dataDir), null).readWal();
         if (!target.matches("[0-9]+\\.[0-9]+")) {
             throw CommandException.error("wrong target version format, expected \"X.Y\", got \"" + target + "\"");
@@ -40,8 +35,6 @@ final class MigrateCommand implements Runnable {
                     "the files of actd are the same in all its versions, and etcd cannot read them: for etcd " + target
                             + " use \"actdutl export\", and then \"etcdutl migrate\"");
         }
-        var err = Objects.requireNonNull(spec).commandLine().getErr();
-        err.println("storage version is up to date: " + VERSION);
-        err.flush();
+        printError("storage version is up to date: " + VERSION);
     }
 }

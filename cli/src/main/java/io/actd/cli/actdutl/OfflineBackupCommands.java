@@ -4,12 +4,11 @@ import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.common.ByteSizes;
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.CommandGroup;
+import io.actd.cli.common.LocalCommand;
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.Table;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,10 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Commands on the directory that {@code actdctl backup run} writes. Both actdctl and actdutl offer them. */
 @Command(
@@ -35,23 +32,9 @@ import picocli.CommandLine.Spec;
             OfflineBackupCommands.Verify.class,
             OfflineBackupCommands.ListCommand.class
         })
-public final class OfflineBackupCommands implements Runnable {
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
-    @Override
-    public void run() {
-        var line = Objects.requireNonNull(spec).commandLine();
-        line.usage(line.getOut());
-    }
-
+public final class OfflineBackupCommands extends CommandGroup {
     /** The base class of commands that take a backup directory. */
-    abstract static class BackupCommand implements Runnable {
-        @Spec
-        @Nullable
-        CommandSpec spec;
-
+    abstract static class BackupCommand extends LocalCommand {
         @Parameters(paramLabel = "DIR", description = "the backup directory")
         @Nullable
         Path directory;
@@ -59,25 +42,8 @@ public final class OfflineBackupCommands implements Runnable {
         abstract void run(BackupDirectory backup) throws IOException;
 
         @Override
-        public final void run() {
-            try {
-                run(new BackupDirectory(Objects.requireNonNull(directory)));
-            } catch (IOException e) {
-                throw CommandException.error(CommandRunner.reason(e));
-            }
-        }
-
-        final void print(String text) {
-            print(Objects.requireNonNull(spec).commandLine().getOut(), text);
-        }
-
-        final void printError(String text) {
-            print(Objects.requireNonNull(spec).commandLine().getErr(), text + "\n");
-        }
-
-        private static void print(PrintWriter to, String text) {
-            to.print(text);
-            to.flush();
+        protected final void run() throws IOException {
+            run(new BackupDirectory(Objects.requireNonNull(directory)));
         }
     }
 
@@ -165,12 +131,10 @@ public final class OfflineBackupCommands implements Runnable {
         void run(BackupDirectory backup) throws IOException {
             var spans = new ArrayList<Span>();
             for (var series : backup.series()) add(series, spans);
-            var root = Objects.requireNonNull(spec).root();
-            String format = root.findOption("--write-out").getValue();
             var table = new Table("from", "to", "first revision", "last revision", "size", "what", "series");
             spans.forEach(span -> table.row(span.cells().toArray(String[]::new)));
             print(Actdutl.selectFormat(
-                    format,
+                    format(),
                     spans.stream().map(span -> String.join(", ", span.cells())).collect(Collectors.joining("\n")),
                     spans.stream().map(Span::json).collect(Collectors.joining(",", "[", "]")),
                     spans.stream().map(Span::json).collect(Collectors.joining("\n", "", "\n")),

@@ -1,15 +1,14 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.ByteSizes;
+import io.actd.cli.common.LocalCommand;
 import io.actd.persistence.backend.Bucket;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "defrag",
@@ -19,17 +18,13 @@ import picocli.CommandLine.Spec;
             "For a running member, use \"actdctl defrag\", which does not block clients."
         },
         footer = {"", "Example:", "  actdutl defrag --data-dir m1.etcd"})
-final class OfflineDefragCommand implements Runnable {
+final class OfflineDefragCommand extends LocalCommand {
     private static final byte[] FIRST = {};
     private static final byte[] LAST = new byte[32];
 
     static {
         Arrays.fill(LAST, (byte) 0xff);
     }
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the actd data directory")
     @Nullable
@@ -40,15 +35,13 @@ final class OfflineDefragCommand implements Runnable {
     Path walDir;
 
     @Override
-    public void run() {
+    protected void run() {
         var member = new StoppedMember(Objects.requireNonNull(dataDir), walDir);
         try (var backend = member.open(member.readWal())) {
             long before = backend.sizeBytes();
             for (var bucket : Bucket.values()) backend.reclaim(bucket, FIRST, LAST);
-            var err = Objects.requireNonNull(spec).commandLine().getErr();
-            err.println("defragmented " + dataDir + ": " + ByteSizes.text(before) + " before, now "
+            printError("defragmented " + dataDir + ": " + ByteSizes.text(before) + " before, now "
                     + ByteSizes.text(backend.sizeBytes()));
-            err.flush();
         }
     }
 }

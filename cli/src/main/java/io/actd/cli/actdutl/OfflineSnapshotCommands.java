@@ -1,39 +1,22 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
+import io.actd.cli.common.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "snapshot",
         description = "Inspects and restores snapshots.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {OfflineSnapshotCommands.Status.class, OfflineSnapshotCommands.Restore.class})
-final class OfflineSnapshotCommands implements Runnable {
-    @ParentCommand
-    @Nullable
-    Actdutl tool;
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
-    @Override
-    public void run() {
-        var line = Objects.requireNonNull(spec).commandLine();
-        line.usage(line.getOut());
-    }
-
+final class OfflineSnapshotCommands extends CommandGroup {
     static Path onlyFile(String command, List<Path> files) {
         if (files.size() != 1) throw CommandException.badArguments(command + " requires exactly one argument");
         return files.getFirst();
@@ -43,29 +26,14 @@ final class OfflineSnapshotCommands implements Runnable {
             name = "status",
             description = "Prints the hash, revision, key count, size and storage version of a snapshot.",
             footer = {"", "Example:", "  actdutl snapshot status backup.db -w table"})
-    static final class Status implements Runnable {
-        @ParentCommand
-        @Nullable
-        OfflineSnapshotCommands parent;
-
-        @Spec
-        @Nullable
-        CommandSpec spec;
-
+    static final class Status extends LocalCommand {
         @Parameters(paramLabel = "FILE", arity = "0..*", description = "a snapshot, or member/snap/db of etcd")
         List<Path> files = List.of();
 
         @Override
-        public void run() {
+        protected void run() throws IOException {
             var file = onlyFile("snapshot status", files);
-            var format = Objects.requireNonNull(Objects.requireNonNull(parent).tool).writeOut;
-            var out = Objects.requireNonNull(spec).commandLine().getOut();
-            try {
-                out.print(SnapshotStatus.of(file).text(format));
-            } catch (IOException e) {
-                throw CommandException.error(io.actd.cli.common.CommandRunner.reason(e));
-            }
-            out.flush();
+            print(SnapshotStatus.of(file).text(format()));
         }
     }
 
@@ -84,11 +52,7 @@ final class OfflineSnapshotCommands implements Runnable {
                 "      --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 \\",
                 "      --initial-advertise-peer-urls http://10.0.0.1:2380"
             })
-    static final class Restore implements Runnable {
-        @Spec
-        @Nullable
-        CommandSpec spec;
-
+    static final class Restore extends LocalCommand {
         @Parameters(paramLabel = "FILE", arity = "0..*", description = "the snapshot")
         List<Path> files = List.of();
 
@@ -104,15 +68,9 @@ final class OfflineSnapshotCommands implements Runnable {
         long memoryMapBytes;
 
         @Override
-        public void run() {
+        protected void run() throws IOException {
             var file = onlyFile("snapshot restore", files);
-            try {
-                var err = Objects.requireNonNull(spec).commandLine().getErr();
-                err.println(member.restore(file, !skipHashCheck, Restorer.ChangeSource.NONE));
-                err.flush();
-            } catch (IOException e) {
-                throw CommandException.error(io.actd.cli.common.CommandRunner.reason(e));
-            }
+            printError(member.restore(file, !skipHashCheck, Restorer.ChangeSource.NONE));
         }
     }
 }

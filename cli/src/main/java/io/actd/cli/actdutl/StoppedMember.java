@@ -27,6 +27,11 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
         if (Files.isRegularFile(dataDir.resolve("member").resolve("snap").resolve("db"))) {
             throw CommandException.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
         }
+        return readWal(wal);
+    }
+
+    /** Reads a WAL of actd or etcd without modifying it. */
+    static WalRecovery readWal(Path wal) {
         try {
             return Wal.read(DataDirBuilder.ENVIRONMENT.disk(), wal);
         } catch (CorruptWalException | WalWriteException e) {

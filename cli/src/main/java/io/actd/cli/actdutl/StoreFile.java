@@ -1,25 +1,26 @@
 package io.actd.cli.actdutl;
 
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import com.google.common.primitives.UnsignedBytes;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
+import io.actd.persistence.mvcc.RevisionRecords;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /** A store in etcd's format: a snapshot, or the {@code db} of a member. */
 record StoreFile(BoltFile file) implements Closeable {
     private static final int SHA256_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
-    private static final int READ_BYTES = 256 << 10;
 
     /** Receives records in file order. */
     @FunctionalInterface
@@ -38,8 +39,14 @@ record StoreFile(BoltFile file) implements Closeable {
     }
 
     boolean has(String bucket) {
-        for (var name : file.buckets()) if (name.equals(bucket)) return true;
-        return false;
+        return Iterables.contains(file.buckets(), bucket);
+    }
+
+    /** Returns the compact revision; -1 if the store was never compacted. */
+    long compactedRevision() throws IOException {
+        var latest = new LongAccumulator(Math::max, -1);
+        file.read("meta", (key, value) -> latest.accumulate(RevisionRecords.compactedRevision(key, value)));
+        return latest.get();
     }
 
     private static void requireFile(Path path) {
@@ -56,41 +63,21 @@ record StoreFile(BoltFile file) implements Closeable {
      */
     static byte[] verifyChecksum(Path path, boolean check) throws IOException {
         requireFile(path);
-        try (var file = FileChannel.open(path)) {
-            boolean hasChecksum = file.size() % SECTOR_BYTES == SHA256_BYTES;
-            if (!hasChecksum && check) {
-                throw CommandException.error("snapshot missing hash but --skip-hash-check=false: " + path
-                        + " is truncated, or was copied from a data directory");
-            }
-            long end = hasChecksum ? file.size() - SHA256_BYTES : file.size();
-            var digest = MessageDigest.getInstance("SHA-256");
-            var buffer = ByteBuffer.allocate(READ_BYTES);
-            for (long at = 0; at < end; ) {
-                buffer.clear().limit((int) Math.min(buffer.capacity(), end - at));
-                int some = file.read(buffer, at);
-                if (some < 0) throw CommandException.error(path + " became shorter while it was read");
-                digest.update(buffer.flip());
-                at += some;
-            }
-            var sha256 = digest.digest();
-            if (!check) return sha256;
-            var expected = ByteBuffer.allocate(SHA256_BYTES);
-            while (expected.hasRemaining() && file.read(expected, end + expected.position()) >= 0) {}
-            if (!Arrays.equals(expected.array(), sha256)) {
-                throw CommandException.error("expected sha256 " + text(expected.array()) + ", got " + text(sha256)
-                        + ": " + path + " is truncated or corrupt");
-            }
-            return sha256;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
+        long size = Files.size(path);
+        boolean hasChecksum = size % SECTOR_BYTES == SHA256_BYTES;
+        if (!hasChecksum && check) {
+            throw CommandException.error("snapshot missing hash but --skip-hash-check=false: " + path
+                    + " is truncated, or was copied from a data directory");
         }
-    }
-
-    /** Formats bytes as Go prints a byte slice. */
-    private static String text(byte[] bytes) {
-        var text = new StringBuilder("[");
-        for (byte b : bytes) text.append(text.length() == 1 ? "" : " ").append(b & 0xff);
-        return text.append(']').toString();
+        long end = hasChecksum ? size - SHA256_BYTES : size;
+        var file = MoreFiles.asByteSource(path);
+        var sha256 = file.slice(0, end).hash(Hashing.sha256()).asBytes();
+        var expected = file.slice(end, SHA256_BYTES).read();
+        if (check && !Arrays.equals(expected, sha256)) {
+            throw CommandException.error("expected sha256 [" + UnsignedBytes.join(" ", expected) + "], got ["
+                    + UnsignedBytes.join(" ", sha256) + "]: " + path + " is truncated or corrupt");
+        }
+        return sha256;
     }
 
     /** Reads all records of etcd's buckets, in order. */

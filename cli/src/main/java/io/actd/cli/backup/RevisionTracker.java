@@ -3,7 +3,6 @@ package io.actd.cli.backup;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.io.IOException;
-import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the responses of a watch on all keys: assigns sub-revisions to events, and detects missing revisions. */
@@ -17,9 +16,6 @@ public final class RevisionTracker {
 
     /** Thrown if the watch skipped a revision, which is an error because every revision has events. */
     public static final class MissingRevisionException extends IOException {
-        @Serial
-        private static final long serialVersionUID = 1L;
-
         MissingRevisionException(long from, long to) {
             super("changes from revision " + from + " to " + to + " are missing");
         }

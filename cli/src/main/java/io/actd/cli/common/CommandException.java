@@ -1,14 +1,9 @@
 package io.actd.cli.common;
 
-import java.io.Serial;
-
 /**
  * Makes the tool exit with {@code Error: TEXT} on standard error and an exit status of etcd's tools (spec ctl.md §1.2).
  */
 public final class CommandException extends RuntimeException {
-    @Serial
-    private static final long serialVersionUID = 1L;
-
     /** A general failure. */
     public static final int ERROR = 1;
     /** An unknown value for a flag, or a format that the command does not support. */

@@ -1,12 +1,10 @@
 package io.actd.cli.common;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code completion SHELL}: prints the script with which the shell completes commands and flags. */
 @Command(
@@ -18,18 +16,13 @@ import picocli.CommandLine.Spec;
             "  source <(actdutl completion bash)          # or zsh",
             "  actdutl completion fish | source"
         })
-public final class CompletionCommand implements Runnable {
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
+public final class CompletionCommand extends LocalCommand {
     @Parameters(paramLabel = "SHELL", arity = "0..*", description = "bash, zsh or fish")
     List<String> shells = List.of();
 
     @Override
-    public void run() {
-        var own = java.util.Objects.requireNonNull(spec);
-        var root = own.root();
+    protected void run() {
+        var root = root();
         if (shells.size() != 1) throw CommandException.badArguments("completion needs one argument: bash, zsh or fish");
         var script =
                 switch (shells.getFirst()) {
@@ -40,9 +33,7 @@ public final class CompletionCommand implements Runnable {
                         throw CommandException.error(
                                 "unsupported shell type \"" + shells.getFirst() + "\": use bash, zsh or fish");
                 };
-        var out = own.commandLine().getOut();
-        out.print(script);
-        out.flush();
+        print(script);
     }
 
     private static String fish(CommandSpec root) {

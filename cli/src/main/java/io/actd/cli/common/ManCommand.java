@@ -2,23 +2,15 @@ package io.actd.cli.common;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code man}: all commands and flags of the tool as a page for {@code man(1)}. */
 @Command(name = "man", hidden = true, description = "Prints the manual page.")
-public final class ManCommand implements Runnable {
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
+public final class ManCommand extends LocalCommand {
     @Override
-    public void run() {
-        var own = Objects.requireNonNull(spec);
-        var root = own.root();
+    protected void run() {
+        var root = root();
         var page = new StringBuilder();
         var usage = root.usageMessage().description();
         page.append(".TH ").append(root.name().toUpperCase(Locale.ROOT)).append(" 1\n.SH NAME\n");
@@ -29,9 +21,7 @@ public final class ManCommand implements Runnable {
         options(page.append(".SH FLAGS OF ALL COMMANDS\n"), root);
         page.append(".SH COMMANDS\n");
         commands(page, root, "");
-        var out = own.commandLine().getOut();
-        out.print(page);
-        out.flush();
+        print(page);
     }
 
     private static void commands(StringBuilder page, CommandSpec parent, String path) {

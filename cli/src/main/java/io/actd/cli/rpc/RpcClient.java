@@ -160,8 +160,6 @@ public final class RpcClient implements AutoCloseable {
 
     /** Thrown if authentication fails, e.g. because of a wrong password. */
     public static final class AuthenticationException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         AuthenticationException(String text) {
             super(text, null, false, false);
         }

@@ -2,7 +2,6 @@ package io.actd.cli.rpc;
 
 import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
-import java.io.Serial;
 import java.net.ConnectException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +17,6 @@ public final class RpcException extends RuntimeException {
     public static final int UNAVAILABLE = 14;
 
     static final TlsErrors TLS_ERRORS = new TlsErrors("--cacert", "--cert and --key");
-
-    @Serial
-    private static final long serialVersionUID = 1L;
 
     private final int code;
 

@@ -17,7 +17,6 @@ import java.util.function.Function;
 public final class AsyncStore {
     private final Settings settings;
     private final StoreCalls rpc;
-    private final TimeTravelCalls timeTravel;
     private final WatchMultiplexer watches;
     private final ScheduledExecutorService timer;
     private final Executor executor;
@@ -25,13 +24,11 @@ public final class AsyncStore {
     AsyncStore(
             Settings settings,
             StoreCalls rpc,
-            TimeTravelCalls timeTravel,
             WatchMultiplexer watches,
             ScheduledExecutorService timer,
             Executor executor) {
         this.settings = settings;
         this.rpc = rpc;
-        this.timeTravel = timeTravel;
         this.watches = watches;
         this.timer = timer;
         this.executor = executor;
@@ -97,22 +94,22 @@ public final class AsyncStore {
 
     /** {@link Store#revisionAt}. */
     public CompletionStage<Long> revisionAt(Instant time) {
-        return toStage(timeTravel.revisionAt(time), Function.identity());
+        return toStage(rpc.timeTravel().revisionAt(time), Function.identity());
     }
 
     /** {@link Store#changes}. */
     public CompletionStage<List<TimedChange>> changes(Keys keys, long afterRevision, long toRevision) {
-        return toStage(timeTravel.changes(keys, afterRevision, toRevision), Function.identity());
+        return toStage(rpc.timeTravel().changes(keys, afterRevision, toRevision), Function.identity());
     }
 
     /** {@link Store#previewUndo}. */
     public CompletionStage<UndoResult> previewUndo(Keys keys, long toRevision) {
-        return toStage(timeTravel.previewUndo(keys, toRevision), Function.identity());
+        return toStage(rpc.timeTravel().previewUndo(keys, toRevision), Function.identity());
     }
 
     /** {@link Store#undo}. */
     public CompletionStage<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {
-        return toStage(timeTravel.undo(keys, toRevision, unchangedSince), Function.identity());
+        return toStage(rpc.timeTravel().undo(keys, toRevision, unchangedSince), Function.identity());
     }
 
     /** {@link Store#session()}. */
@@ -187,10 +184,6 @@ public final class AsyncStore {
 
     /** {@link Store#watch(Keys, WatchOptions, WatchListener)}. */
     public CompletionStage<Watch> watch(Keys keys, WatchOptions options, WatchListener listener) {
-        return awaitCreated(watches.open(keys, options, listener));
-    }
-
-    private CompletionStage<Watch> awaitCreated(WatchState watcher) {
-        return toStage(watcher.createdWithin(settings.timeout()), Function.identity());
+        return toStage(watches.open(keys, options, listener).createdWithin(settings.timeout()), Function.identity());
     }
 }

@@ -130,13 +130,7 @@ final class ProtoConverter {
         var compare = Compare.newBuilder()
                 .setKey(bytes(condition.keys().from()))
                 .setRangeEnd(bytes(condition.keys().end()))
-                .setResult(
-                        switch (condition.operator()) {
-                            case EQUAL -> Compare.CompareResult.EQUAL;
-                            case GREATER -> Compare.CompareResult.GREATER;
-                            case LESS -> Compare.CompareResult.LESS;
-                            case NOT_EQUAL -> Compare.CompareResult.NOT_EQUAL;
-                        });
+                .setResult(Compare.CompareResult.valueOf(condition.operator().name()));
         long number = condition.number();
         switch (condition.target()) {
             case VERSION -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number);

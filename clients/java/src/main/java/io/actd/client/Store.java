@@ -34,7 +34,6 @@ public final class Store implements AutoCloseable {
     private final Executor executor = Thread.ofVirtual().name("actd-client-", 0)::start;
     private final ActiveCalls calls;
     private final StoreCalls rpc;
-    private final TimeTravelCalls timeTravel;
     private final WatchMultiplexer watches;
     private final AsyncStore async;
     private volatile boolean closed;
@@ -48,9 +47,8 @@ public final class Store implements AutoCloseable {
         this.timer = scheduled;
         this.calls = new ActiveCalls(settings, endpoints, timer);
         this.rpc = new StoreCalls(calls);
-        this.timeTravel = new TimeTravelCalls(calls);
         this.watches = new WatchMultiplexer(calls, rpc, timer, executor);
-        this.async = new AsyncStore(settings, rpc, timeTravel, watches, timer, executor);
+        this.async = new AsyncStore(settings, rpc, watches, timer, executor);
     }
 
     /**
@@ -185,7 +183,7 @@ public final class Store implements AutoCloseable {
      * @throws StoreException with status {@code OUT_OF_RANGE} if the cluster did not record times yet
      */
     public long revisionAt(Instant time) {
-        return await(timeTravel.revisionAt(time));
+        return await(rpc.timeTravel().revisionAt(time));
     }
 
     /**
@@ -196,7 +194,7 @@ public final class Store implements AutoCloseable {
      * @throws CompactedException if some of the changes have been compacted
      */
     public List<TimedChange> changes(Keys keys, long afterRevision, long toRevision) {
-        return await(timeTravel.changes(keys, afterRevision, toRevision));
+        return await(rpc.timeTravel().changes(keys, afterRevision, toRevision));
     }
 
     /**
@@ -205,7 +203,7 @@ public final class Store implements AutoCloseable {
      * @throws CompactedException if the revision has been compacted
      */
     public UndoResult previewUndo(Keys keys, long toRevision) {
-        return await(timeTravel.previewUndo(keys, toRevision));
+        return await(rpc.timeTravel().previewUndo(keys, toRevision));
     }
 
     /**
@@ -216,7 +214,7 @@ public final class Store implements AutoCloseable {
      * @throws StoreException with status {@code ABORTED} if one of the keys was put or deleted after {@code unchangedSince}
      */
     public UndoResult undo(Keys keys, long toRevision, long unchangedSince) {
-        return await(timeTravel.undo(keys, toRevision, unchangedSince));
+        return await(rpc.timeTravel().undo(keys, toRevision, unchangedSince));
     }
 
     /** Opens a session with a TTL of ten seconds. */
@@ -326,7 +324,7 @@ public final class Store implements AutoCloseable {
 
     /** Watches keys with options, e.g. {@code WatchOptions.fromNow().onlyDeletes()}. */
     public Watch watch(Keys keys, WatchOptions options, WatchListener listener) {
-        return awaitCreated(watches.open(keys, options, listener));
+        return await(watches.open(keys, options, listener).createdWithin(settings.timeout()));
     }
 
     /**
@@ -336,10 +334,6 @@ public final class Store implements AutoCloseable {
      */
     public void requestProgress() {
         watches.requestProgress();
-    }
-
-    private Watch awaitCreated(WatchState watcher) {
-        return await(watcher.createdWithin(settings.timeout()));
     }
 
     /** Whether {@link #close} was called: no call will succeed any more. */

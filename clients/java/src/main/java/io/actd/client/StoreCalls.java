@@ -1,6 +1,8 @@
 package io.actd.client;
 
 import io.actd.client.Call.Idempotency;
+import io.actd.protocol.PutMetadata;
+import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -15,6 +17,7 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,19 +25,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The KV and Lease RPCs as futures, which complete on a network thread. */
 final class StoreCalls {
     private static final int PAGE_SIZE = 1_000;
 
     private final ActiveCalls calls;
-    private final PutCalls puts;
     /** The sessions that are not lost. Closing the client marks them as lost, which notifies their listeners. */
     final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
     StoreCalls(ActiveCalls calls) {
         this.calls = calls;
-        this.puts = new PutCalls(calls);
     }
 
     CompletableFuture<Result.GetResult> get(Op.Get get) {
@@ -90,7 +92,19 @@ final class StoreCalls {
     }
 
     CompletableFuture<Result.PutResult> put(Op.Put put) {
-        return puts.put(put);
+        var request = ProtoConverter.put(put);
+        return calls.call(
+                KVGrpc.getPutMethod(),
+                request,
+                response -> ProtoConverter.putResult(
+                        put.sequential()
+                                ? SequentialKeys.name(
+                                        request, response.getHeader().getRevision())
+                                : request,
+                        response),
+                Idempotency.AT_MOST_ONCE,
+                calls.settings().timeout(),
+                PutOptions.of(put).headers());
     }
 
     CompletableFuture<Result.DeleteResult> delete(Op.Delete delete) {
@@ -105,7 +119,24 @@ final class StoreCalls {
         var idempotency = isReadOnly(txn)
                 ? Idempotency.READ_ONLY
                 : idempotent ? Idempotency.IDEMPOTENT : Idempotency.AT_MOST_ONCE;
-        return puts.commit(txn, idempotency, timeout);
+        var distinct = PutOptions.ofAll(txn).distinct().toList();
+        if (distinct.size() > 1)
+            throw new IllegalArgumentException(
+                    "the puts of a transaction must have the same TTL, and all or none must have a sequential key");
+        var options = distinct.isEmpty() ? PutOptions.NONE : distinct.getFirst();
+        var request = ProtoConverter.txn(txn);
+        return calls.call(
+                KVGrpc.getTxnMethod(),
+                request,
+                response -> ProtoConverter.txnResult(
+                        options.sequential()
+                                ? SequentialKeys.name(
+                                        request, response.getHeader().getRevision())
+                                : request,
+                        response),
+                idempotency,
+                timeout,
+                options.headers());
     }
 
     private static boolean isReadOnly(Op op) {
@@ -117,6 +148,10 @@ final class StoreCalls {
                 txn.then().stream().allMatch(StoreCalls::isReadOnly)
                         && txn.otherwise().stream().allMatch(StoreCalls::isReadOnly);
         };
+    }
+
+    TimeTravelCalls timeTravel() {
+        return new TimeTravelCalls(calls);
     }
 
     UsageCalls usage() {
@@ -193,4 +228,34 @@ final class StoreCalls {
 
     /** A granted lease and its TTL in seconds. */
     record GrantedLease(long id, long ttlSeconds) {}
+
+    /** What a put needs beyond etcd's API. It travels as metadata. */
+    private record PutOptions(long ttlSeconds, boolean sequential) {
+        static final PutOptions NONE = new PutOptions(0, false);
+
+        static PutOptions of(Op.Put put) {
+            return new PutOptions(put.ttl().plusNanos(999_999_999).toSeconds(), put.sequential());
+        }
+
+        static Stream<PutOptions> ofAll(Op op) {
+            return switch (op) {
+                case Op.Put put -> Stream.of(of(put));
+                case Op.Txn txn ->
+                    Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(PutOptions::ofAll);
+                case Op.Get get -> Stream.empty();
+                case Op.Delete delete -> Stream.empty();
+            };
+        }
+
+        Metadata headers() {
+            var headers = new Metadata();
+            if (ttlSeconds > 0) headers.put(key(PutMetadata.TTL), Long.toString(ttlSeconds));
+            if (sequential) headers.put(key(PutMetadata.SEQUENTIAL), "true");
+            return headers;
+        }
+
+        private static Metadata.Key<String> key(String name) {
+            return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+        }
+    }
 }

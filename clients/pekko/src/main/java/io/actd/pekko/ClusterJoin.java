@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.cluster.Cluster;
 
 /**
  * Forms a Pekko cluster through the store, without seed nodes or Cluster Bootstrap. Even if many nodes start at once, they form
@@ -29,7 +28,6 @@ public final class ClusterJoin {
         if (name.isEmpty())
             throw new ConfigException.BadValue(
                     config.origin(), "actd.join.name", "the cluster needs a name, e.g. actd.join.name = \"orders\"");
-        var joining = new JoinTask(system.classicSystem(), Cluster.get(system), ActdStore.get(system), name);
-        return joining.start();
+        return new JoinTask(system.classicSystem(), name).start();
     }
 }

@@ -62,10 +62,10 @@ final class JoinTask {
     private long emptySince;
     private long lastWarningNanos = System.nanoTime();
 
-    JoinTask(ActorSystem system, Cluster cluster, ActdStore store, String name) {
+    JoinTask(ActorSystem system, String name) {
         this.system = system;
-        this.cluster = cluster;
-        this.store = store;
+        this.cluster = Cluster.get(system);
+        this.store = ActdStore.get(system);
         this.name = name;
         this.nodes = store.prefix() + "cluster/" + name + "/nodes/";
         this.id = store.prefix() + "cluster/" + name + "/id";

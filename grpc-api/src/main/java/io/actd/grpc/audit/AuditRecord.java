@@ -2,13 +2,11 @@ package io.actd.grpc.audit;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /** Builds one line of the audit log. */
 final class AuditRecord implements Closeable {
@@ -64,11 +62,7 @@ final class AuditRecord implements Closeable {
     }
 
     private static String sha256(ByteString text) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Hashing.sha256().hashBytes(text.toByteArray()).toString();
     }
 
     @Override

@@ -5,14 +5,8 @@ import io.actd.persistence.mvcc.KeyRange;
 import java.util.List;
 
 /** Selects the requests that touch keys under the configured prefixes. */
-final class KeyFilter {
+record KeyFilter(List<ByteString> prefixes) {
     private static final Scan ALL = new Scan(List.of());
-
-    private final List<ByteString> prefixes;
-
-    KeyFilter(List<ByteString> prefixes) {
-        this.prefixes = prefixes;
-    }
 
     Scan begin() {
         return prefixes.isEmpty() ? ALL : new Scan(prefixes);

@@ -12,17 +12,9 @@ import scala.collection.immutable.List;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The host whitelist and the CORS policy of the HTTP endpoints (spec OP-77, OP-78). */
-final class AccessRules {
+record AccessRules(Set<String> origins, Set<String> hosts) {
     private static final String ANY = "*";
     private static final List<HttpHeader> ANY_ORIGIN_HEADERS = cors(ANY);
-
-    private final Set<String> origins;
-    private final Set<String> hosts;
-
-    AccessRules(Set<String> origins, Set<String> hosts) {
-        this.origins = origins;
-        this.hosts = hosts;
-    }
 
     /** Over TLS any host name is accepted, because the certificate already authenticates the server. */
     boolean allowsHost(HttpRequest request) {

@@ -25,20 +25,10 @@ import org.slf4j.LoggerFactory;
  * (spec OP-71, OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and
  * therefore without client ports.
  */
-final class HealthEndpoint {
+record HealthEndpoint(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
     static final String NOT_SERVING = "not accepting client connections";
 
     private static final Logger log = LoggerFactory.getLogger(HealthEndpoint.class);
-
-    private final RequestProcessor processor;
-    private final ApiMetrics metrics;
-    private final BooleanSupplier serving;
-
-    HealthEndpoint(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
-        this.processor = processor;
-        this.metrics = metrics;
-        this.serving = serving;
-    }
 
     Route route() {
         return parameterList(

@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** {@code /metrics}: Prometheus text, or protobuf if the client asks for it; compressed if the client accepts that. */
-final class MetricsEndpoint {
+record MetricsEndpoint(ApiMetrics metrics) {
     private static final ContentType PROMETHEUS =
             HttpResponses.type("text", "plain", "version", "0.0.4", "charset", "utf-8", "escaping", "underscores");
 
@@ -25,12 +25,6 @@ final class MetricsEndpoint {
             "delimited",
             "escaping",
             "underscores");
-
-    private final ApiMetrics metrics;
-
-    MetricsEndpoint(ApiMetrics metrics) {
-        this.metrics = metrics;
-    }
 
     HttpResponse get(HttpRequest request) {
         boolean protobuf = AccessRules.header(request, "Accept").contains("io.prometheus.client.MetricFamily");

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed, every
  * path under {@code /readyz} fails, whichever checks it includes.
  */
-final class ProbeEndpoints {
+record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
     private static final Logger log = LoggerFactory.getLogger(ProbeEndpoints.class);
 
     /** The result of a check. */
@@ -44,16 +44,6 @@ final class ProbeEndpoints {
         String line() {
             return ok() ? "[+]" + check + " ok\n" : "[-]" + check + " failed: " + error + "\n";
         }
-    }
-
-    private final RequestProcessor processor;
-    private final ApiMetrics metrics;
-    private final BooleanSupplier serving;
-
-    ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
-        this.processor = processor;
-        this.metrics = metrics;
-        this.serving = serving;
     }
 
     Route route() {

@@ -2,7 +2,6 @@ package io.actd.grpc.transport;
 
 import io.actd.actors.request.GrpcStatus;
 import io.actd.grpc.rpc.GrpcResponses;
-import java.io.Serial;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +34,6 @@ final class RequestHead {
 
     /** The request does not reach the handler. */
     static final class RejectedException extends Exception {
-        @Serial
-        private static final long serialVersionUID = 1L;
-
         final transient HttpResponse response;
 
         RejectedException(int httpStatus, GrpcStatus status) {

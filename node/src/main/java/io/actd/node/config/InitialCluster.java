@@ -166,7 +166,10 @@ public final class InitialCluster {
         var unmatched = new ArrayList<>(urlsByName.entrySet());
         Member own = null;
         for (var member : running.members()) {
-            var match = match(member, unmatched);
+            var match = unmatched.stream()
+                    .filter(given -> isSameAddresses(member.getPeerURLsList(), given.getValue()))
+                    .findFirst()
+                    .orElse(null);
             if (match == null) {
                 throw new ConfigException("error validating peerURLs " + running
                         + ": PeerURLs: no match found for existing member (" + MemberIds.hex(member.getID()) + ", "
@@ -199,14 +202,6 @@ public final class InitialCluster {
     public MemberIdentity joinIdentity(ClusterDescription running, Member member) {
         return new MemberIdentity(
                 MemberIdentity.self(config, member.getID()), running.id(), Start.JOIN, List.copyOf(running.members()));
-    }
-
-    private static Map.@Nullable Entry<String, List<Url>> match(
-            Member member, List<Map.Entry<String, List<Url>>> candidates) {
-        for (var candidate : candidates) {
-            if (isSameAddresses(member.getPeerURLsList(), candidate.getValue())) return candidate;
-        }
-        return null;
     }
 
     private static boolean isSameAddresses(Collection<String> peerUrls, List<Url> given) {

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Converts validated flag values to a {@link NodeConfig}, and substitutes the defaults that etcd uses for 0. */
-final class NodeConfigReader {
+record NodeConfigReader(FlagValues flags) {
     private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
     private static final long DEFAULT_SNAPSHOT_COUNT = 10_000;
     private static final long DEFAULT_CATCHUP_ENTRIES = 5_000;
@@ -38,12 +38,6 @@ final class NodeConfigReader {
     private static final Duration DEFAULT_COMPACTION_PAUSE = Duration.ofMillis(10);
     private static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
-
-    private final FlagValues flags;
-
-    NodeConfigReader(FlagValues flags) {
-        this.flags = flags;
-    }
 
     NodeConfig read() throws ConfigException {
         var name = flags.text("name");

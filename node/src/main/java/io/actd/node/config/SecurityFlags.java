@@ -10,13 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the flags for TLS (spec operations.md §12), authentication and auditing. */
-final class SecurityFlags {
-    private final FlagValues settings;
-
-    private SecurityFlags(FlagValues settings) {
-        this.settings = settings;
-    }
-
+record SecurityFlags(FlagValues settings) {
     static NodeConfig.Security read(FlagValues settings) throws ConfigException {
         var flags = new SecurityFlags(settings);
         return new NodeConfig.Security(

@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown if this member cannot join the new cluster through discovery. The message is worded as in etcd. */
 public final class DiscoveryException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     DiscoveryException(String reason) {
         this(reason, null);
     }

@@ -5,8 +5,6 @@ package io.actd.node.flag;
  * §4).
  */
 public final class ConfigException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     /** Creates an exception whose message is shown to the operator as it is. */
     public ConfigException(String message) {
         super(message);

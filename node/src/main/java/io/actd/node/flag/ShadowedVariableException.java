@@ -2,8 +2,6 @@ package io.actd.node.flag;
 
 /** Thrown if a flag is set both on the command line and in the environment (spec OP-5). Exit status 1. */
 public final class ShadowedVariableException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final String variable;
 
     ShadowedVariableException(String variable) {

@@ -8,7 +8,6 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -95,14 +94,9 @@ public final class Logging {
     }
 
     /** Stays open when an appender is replaced. */
-    private static final class StandardStream extends FilterOutputStream {
+    private static final class StandardStream extends FileOutputStream {
         StandardStream(FileDescriptor descriptor) {
-            super(new FileOutputStream(descriptor));
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
+            super(descriptor);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.actd.node.log;
 
+import com.google.common.io.MoreFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -78,11 +79,6 @@ final class RotatingFile extends OutputStream {
     }
 
     @Override
-    public void flush() throws IOException {
-        out.flush();
-    }
-
-    @Override
     public void close() throws IOException {
         out.close();
         awaitCleanup();
@@ -94,7 +90,7 @@ final class RotatingFile extends OutputStream {
         // A fast disk fills a small file within a millisecond, and backup names must be unique.
         rotatedMillis = Math.max(rotatedMillis + 1, System.currentTimeMillis());
         var stamp = STAMP.format(Instant.ofEpochMilli(rotatedMillis).atZone(zone));
-        var backup = file.resolveSibling(stem() + "-" + stamp + extension());
+        var backup = file.resolveSibling(MoreFiles.getNameWithoutExtension(file) + "-" + stamp + extension());
         if (Files.exists(file)) Files.move(file, backup);
         var full = out;
         out = open(file);
@@ -146,19 +142,13 @@ final class RotatingFile extends OutputStream {
     }
 
     private List<Path> backups() throws IOException {
-        var backup = Pattern.compile(
-                Pattern.quote(stem()) + "-[-0-9]{10}T[-0-9]{8}\\.[0-9]{3}" + Pattern.quote(extension()) + "(\\.gz)?");
+        var backup = Pattern.compile(Pattern.quote(MoreFiles.getNameWithoutExtension(file))
+                + "-[-0-9]{10}T[-0-9]{8}\\.[0-9]{3}" + Pattern.quote(extension()) + "(\\.gz)?");
         try (var files = Files.list(file.toAbsolutePath().getParent())) {
             return files.filter(f -> backup.matcher(f.getFileName().toString()).matches())
                     .sorted(Comparator.comparing(Path::toString).reversed())
                     .toList();
         }
-    }
-
-    private String stem() {
-        var name = file.getFileName().toString();
-        var dot = name.lastIndexOf('.');
-        return dot < 0 ? name : name.substring(0, dot);
     }
 
     private String extension() {

@@ -1,11 +1,11 @@
 package io.actd.node.server;
 
 import io.actd.actors.bootstrap.ClusterInfoClient;
-import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.MemberReplacedException;
+import io.actd.actors.membership.MissingVoters;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * While this member has no leader, asks its peers whether it still belongs to the cluster. A member that was down or
  * partitioned when it was removed or replaced cannot learn that otherwise, because its peers no longer send to it (spec
  * OP-58). The same holds for a clone of a member that was started at different URLs.
+ *
+ * <p>It also logs the voters that are missing for a quorum.
  */
 final class MembershipMonitor {
     /** Called once, on any thread; must not block. */
@@ -37,6 +39,7 @@ final class MembershipMonitor {
     private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
     private static final Duration PERIOD = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = PERIOD;
+    private static final Duration QUORUM_PERIOD = Duration.ofSeconds(10);
 
     private final TcpNetwork network;
     private final NodeConfig config;
@@ -45,7 +48,8 @@ final class MembershipMonitor {
     private final Listener listener;
     private final AtomicBoolean notified = new AtomicBoolean();
 
-    private MembershipMonitor(
+    /** @param member supplies null until the member has opened its store */
+    MembershipMonitor(
             TcpNetwork network,
             NodeConfig config,
             MemberIdentity identity,
@@ -58,20 +62,37 @@ final class MembershipMonitor {
         this.listener = listener;
     }
 
+    /** Polls until the actor system terminates. */
+    void start(ActorSystem<?> system) {
+        every(system, PERIOD, this::check);
+        every(system, QUORUM_PERIOD, () -> checkQuorum(member.get()));
+    }
+
     /**
-     * Polls until the actor system terminates.
-     *
-     * @param member supplies null until the member has opened its store
+     * Repeats a check until the actor system terminates. Catches exceptions, which would make Pekko cancel the
+     * schedule.
      */
-    static void start(
-            ActorSystem<?> system,
-            TcpNetwork network,
-            NodeConfig config,
-            MemberIdentity identity,
-            Supplier<@Nullable MemberApi> member,
-            Listener listener) {
-        var monitor = new MembershipMonitor(network, config, identity, member, listener);
-        PeriodicChecks.every(system, PERIOD, monitor::check);
+    private static void every(ActorSystem<?> system, Duration period, Runnable check) {
+        Runnable guarded = () -> {
+            try {
+                check.run();
+            } catch (RuntimeException e) {
+                log.warn("periodic check failed", e);
+            }
+        };
+        system.scheduler().scheduleWithFixedDelay(period, period, guarded, system.executionContext());
+    }
+
+    /** While no quorum is reachable, logs which members are missing and what the operator can do about it. */
+    private static void checkQuorum(@Nullable MemberApi member) {
+        if (member == null || member.status().hasLeader()) return;
+        var missing = MissingVoters.of(member);
+        if (missing.isEmpty()) return;
+        log.atWarn()
+                .addKeyValue("waiting-for", missing)
+                .log("cannot reach a quorum, so no leader can be elected; check the network, the peer URLs and "
+                        + "their certificates. Only if most disks are permanently lost, start one member with "
+                        + "--force-new-cluster, or restore a backup");
     }
 
     private void check() {
@@ -91,12 +112,9 @@ final class MembershipMonitor {
         new ClusterInfoClient(network)
                 .ask(url, identity.self().getID(), TIMEOUT)
                 .thenAccept(response -> {
-                    if (isOfThisCluster(response)) onResponse((Described) response);
+                    if (response instanceof Described described
+                            && described.cluster().id() == identity.clusterId()) onResponse(described);
                 });
-    }
-
-    private boolean isOfThisCluster(DescribeResponse response) {
-        return response instanceof Described described && described.cluster().id() == identity.clusterId();
     }
 
     private void onResponse(Described described) {

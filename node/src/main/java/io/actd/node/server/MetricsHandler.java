@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -12,25 +13,19 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves only the metrics and health endpoints (spec operations.md §7.1, metrics URL). */
-final class MetricsHandler implements Function<HttpRequest, CompletionStage<HttpResponse>> {
-    private final ActorSystem<?> system;
-    private final Supplier<@Nullable HttpEndpoints> endpoints;
-    private final Supplier<String> waitReason;
-
-    /**
-     * @param endpoints supplies null until the member has opened its store
-     * @param waitReason the reason that {@code /health} reports until then
-     */
-    MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> endpoints, Supplier<String> waitReason) {
-        this.system = system;
-        this.endpoints = endpoints;
-        this.waitReason = waitReason;
-    }
+/**
+ * Serves only the metrics and health endpoints (spec operations.md §7.1, metrics URL).
+ *
+ * @param endpoints supplies null until the member has opened its store
+ * @param waitReason the reason that {@code /health} reports until then
+ */
+record MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> endpoints, Supplier<String> waitReason)
+        implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+    private static final Pattern PATHS = Pattern.compile("(?s)/metrics|/health|/(livez|readyz)(/.*)?");
 
     @Override
     public CompletionStage<HttpResponse> apply(HttpRequest request) {
-        boolean served = serves(request.getUri().path());
+        boolean served = PATHS.matcher(request.getUri().path()).matches();
         var current = endpoints.get();
         if (served && current != null) return current.handle(request);
         request.discardEntityBytes(SystemMaterializer.get(system).materializer());
@@ -38,14 +33,5 @@ final class MetricsHandler implements Function<HttpRequest, CompletionStage<Http
                 served
                         ? HttpEndpoints.starting(waitReason.get())
                         : HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
-    }
-
-    private static boolean serves(String path) {
-        return path.equals("/metrics")
-                || path.equals("/health")
-                || path.equals("/livez")
-                || path.equals("/readyz")
-                || path.startsWith("/livez/")
-                || path.startsWith("/readyz/");
     }
 }

@@ -195,20 +195,18 @@ public final class Node {
         // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
         ready.thenAccept(member -> member.whenExited().thenAccept(exit -> onMemberExit(exit, member.failure())));
         system.tell(new Guardian.Start(ComponentSettings.member(config, identity)));
-        QuorumMonitor.start(system, () -> opened.getNow(null));
-        MembershipMonitor.start(
-                system, network, config, identity, () -> opened.getNow(null), new MembershipMonitor.Listener() {
-                    @Override
-                    public void onRemoved() {
-                        exit(NodeExit.REMOVED, REMOVED);
-                    }
+        var listener = new MembershipMonitor.Listener() {
+            @Override
+            public void onRemoved() {
+                exit(NodeExit.REMOVED, REMOVED);
+            }
 
-                    @Override
-                    public void onReplaced(RuntimeException reason) {
-                        if (!ready.completeExceptionally(reason))
-                            exit(NodeExit.FAILED, StartupException.reason(reason));
-                    }
-                });
+            @Override
+            public void onReplaced(RuntimeException reason) {
+                if (!ready.completeExceptionally(reason)) exit(NodeExit.FAILED, StartupException.reason(reason));
+            }
+        };
+        new MembershipMonitor(network, config, identity, () -> opened.getNow(null), listener).start(system);
         var superseded = new StartupException("this member has bootstrapped a cluster that exists already");
         duplicateBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));

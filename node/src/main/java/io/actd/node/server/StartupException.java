@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  * 1.
  */
 public final class StartupException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     /** Creates an exception whose message is shown to the operator as it is. */
     public StartupException(String message) {
         super(message);

@@ -1,6 +1,7 @@
 package io.actd.node.tls;
 
 import io.actd.grpc.auth.CommonName;
+import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -44,7 +45,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     }
 
     static CertificateVerifier of(TlsSettings settings, List<X509Certificate> trustedCa, @Nullable X509CRL revoked)
-            throws GeneralSecurityException {
+            throws GeneralSecurityException, IOException {
         var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(trustedCa.isEmpty() ? null : store(trustedCa));
         for (var manager : factory.getTrustManagers()) {
@@ -55,17 +56,13 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
         throw new GeneralSecurityException("the JVM has no X.509 trust manager");
     }
 
-    private static KeyStore store(List<X509Certificate> certificates) throws GeneralSecurityException {
-        try {
-            var store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (var certificate : certificates) {
-                store.setCertificateEntry("ca-" + store.size(), certificate);
-            }
-            return store;
-        } catch (java.io.IOException e) {
-            throw new GeneralSecurityException("cannot create an empty key store", e);
+    private static KeyStore store(List<X509Certificate> certificates) throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (var certificate : certificates) {
+            store.setCertificateEntry("ca-" + store.size(), certificate);
         }
+        return store;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.actd.node.tls;
 
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -38,16 +39,12 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
         return new KeyMaterial(key, chain);
     }
 
-    KeyManager[] managers() throws GeneralSecurityException {
-        try {
-            var store = KeyStore.getInstance(KEY_STORE_TYPE);
-            store.load(null, NO_PASSWORD);
-            store.setKeyEntry("member", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-            var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(store, NO_PASSWORD);
-            return factory.getKeyManagers();
-        } catch (java.io.IOException e) {
-            throw new GeneralSecurityException("cannot create an empty key store", e);
-        }
+    KeyManager[] managers() throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance(KEY_STORE_TYPE);
+        store.load(null, NO_PASSWORD);
+        store.setKeyEntry("member", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+        var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, NO_PASSWORD);
+        return factory.getKeyManagers();
     }
 }

@@ -11,7 +11,10 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -50,20 +53,13 @@ public final class TlsContext {
      * @param outgoing null if both roles present the same certificate
      */
     private record Loaded(
-            FileStamp stamp,
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
             @Nullable X509CRL revoked,
             SSLContext serverContext,
             Supplier<SslContext> clientPorts,
-            SSLContext clientContext) {
-        /** Returns a copy with an outdated stamp, so that the files are reloaded later. */
-        Loaded outdated() {
-            return new Loaded(
-                    FileStamp.OUTDATED, own, outgoing, trustedCa, revoked, serverContext, clientPorts, clientContext);
-        }
-    }
+            SSLContext clientContext) {}
 
     private interface Loader<T> {
         @Nullable
@@ -73,7 +69,11 @@ public final class TlsContext {
     private final TlsSettings settings;
     private final List<Path> watched;
     private volatile Loaded loaded;
-    private @Nullable FileStamp rejectedStamp;
+
+    /** Written after {@link #loaded}. Empty while a file is invalid, so that it is reloaded later. */
+    private volatile List<String> loadedStamp;
+
+    private @Nullable List<String> rejectedStamp;
     private long warnedNanos;
 
     private TlsContext(TlsSettings settings) throws TlsException {
@@ -85,12 +85,8 @@ public final class TlsContext {
                         Stream.of(settings.trust().trustedCa(), settings.trust().crl())
                                 .flatMap(Optional::stream))
                 .toList();
-        this.loaded = load(
-                FileStamp.of(watched),
-                keys(settings.certificate()),
-                keys(settings.outgoing()),
-                trustedCa(),
-                revocations());
+        this.loadedStamp = stamp(watched);
+        this.loaded = load(keys(settings.certificate()), keys(settings.outgoing()), trustedCa(), revocations());
     }
 
     /**
@@ -118,7 +114,6 @@ public final class TlsContext {
     }
 
     private Loaded load(
-            FileStamp stamp,
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
@@ -130,7 +125,6 @@ public final class TlsContext {
             var clientContext = outgoing == null ? serverContext : context(outgoing, trust);
             // Lazy, because peers do not need the native library.
             return new Loaded(
-                    stamp,
                     own,
                     outgoing,
                     trustedCa,
@@ -138,7 +132,7 @@ public final class TlsContext {
                     serverContext,
                     Suppliers.memoize(() -> nettyContext(own, trustedCa, trust[0], serverContext)),
                     clientContext);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
@@ -191,7 +185,7 @@ public final class TlsContext {
     }
 
     private static SSLContext context(@Nullable KeyMaterial keys, TrustManager[] trust)
-            throws GeneralSecurityException {
+            throws GeneralSecurityException, IOException {
         var context = SSLContext.getInstance("TLS");
         context.init(keys == null ? null : keys.managers(), trust, null);
         return context;
@@ -202,12 +196,26 @@ public final class TlsContext {
      * certificate or the removal of its CA.
      */
     private Loaded current() {
-        var stamp = FileStamp.of(watched);
-        return stamp.equals(loaded.stamp()) ? loaded : reload(stamp);
+        var stamp = stamp(watched);
+        return stamp.equals(loadedStamp) ? loaded : reload(stamp);
     }
 
-    private synchronized Loaded reload(FileStamp stamp) {
-        if (stamp.equals(loaded.stamp())) return loaded;
+    /** Detects changes to files without reading them. Follows symbolic links, which mounted Kubernetes secrets use. */
+    private static List<String> stamp(List<Path> paths) {
+        return paths.stream().map(TlsContext::stamp).toList();
+    }
+
+    private static String stamp(Path path) {
+        try {
+            var file = Files.readAttributes(path, BasicFileAttributes.class);
+            return file.lastModifiedTime() + " " + file.size() + " " + file.fileKey();
+        } catch (IOException e) {
+            return "unreadable";
+        }
+    }
+
+    private synchronized Loaded reload(List<String> stamp) {
+        if (stamp.equals(loadedStamp)) return loaded;
         long now = System.nanoTime();
         boolean triedBefore = Objects.equals(stamp, rejectedStamp);
         if (triedBefore && now - warnedNanos < WARN_INTERVAL_NANOS) return loaded;
@@ -215,13 +223,12 @@ public final class TlsContext {
         var errors = new ArrayList<String>();
         var before = loaded;
         try {
-            var next = load(
-                    stamp,
+            loaded = load(
                     loadOrKeep(() -> keys(settings.certificate()), before.own(), errors),
                     loadOrKeep(() -> keys(settings.outgoing()), before.outgoing(), errors),
                     Objects.requireNonNull(loadOrKeep(this::trustedCa, before.trustedCa(), errors)),
                     loadOrKeep(this::revocations, before.revoked(), errors));
-            loaded = errors.isEmpty() ? next : next.outdated();
+            loadedStamp = errors.isEmpty() ? stamp : List.of();
         } catch (TlsException e) {
             errors.add(String.valueOf(e.getMessage()));
         }

@@ -5,8 +5,6 @@ package io.actd.persistence.backend;
  * new store.
  */
 public final class BackendClosedException extends IllegalStateException {
-    private static final long serialVersionUID = 1L;
-
     /** Creates the exception with a fixed message. */
     public BackendClosedException() {
         super("the backend is closed");

@@ -119,11 +119,6 @@ public final class LevelDbBackend implements Backend {
         return open(directory, clock, disk, CLOSE_TIMEOUT, engine, engine::open);
     }
 
-    /** Opens or creates a database, and detects its storage engine. */
-    public static LevelDbBackend open(Path directory, Clock clock, Disk disk) {
-        return open(directory, clock, disk, Optional.empty());
-    }
-
     static LevelDbBackend open(
             Path directory, Clock clock, Disk disk, Duration closeTimeout, StorageEngine engine, Opener opener) {
         var options = new Options()

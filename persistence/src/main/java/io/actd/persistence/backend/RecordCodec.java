@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -22,17 +23,13 @@ public final class RecordCodec {
 
     /** Eight bytes, big endian. */
     public static byte[] uint64(long number) {
-        var bytes = new byte[Long.BYTES];
-        for (int i = 0; i < Long.BYTES; i++) bytes[i] = (byte) (number >>> (56 - 8 * i));
-        return bytes;
+        return Longs.toByteArray(number);
     }
 
     public static long uint64(byte[] bytes) {
         if (bytes.length != Long.BYTES)
             throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
-        long number = 0;
-        for (byte b : bytes) number = number << 8 | (b & 0xff);
-        return number;
+        return Longs.fromByteArray(bytes);
     }
 
     /** Hex without padding, the form of member ids in keys (spec FM-72). */

@@ -7,6 +7,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,7 @@ public final class BoltWriter {
     private final OutputStream out;
     private final long pages;
     private long nextPage = FIRST_PAGE;
-    private final Elements buckets = new Elements();
+    private final SortedMap<byte[], byte[]> buckets = new TreeMap<>(Arrays::compareUnsigned);
     private byte @Nullable [] bucket;
     private Elements leaf = new Elements();
     private byte @Nullable [] lastKey;
@@ -140,7 +142,7 @@ public final class BoltWriter {
     private void finishLeaf() throws IOException {
         var ended = leaf;
         leaf = new Elements();
-        long page = write(Page.LEAF, ended, 0);
+        long page = writeLeaf(ended, 0);
         addChild(0, ended.keys.isEmpty() ? ZEROS : ended.keys.getFirst(), page);
     }
 
@@ -189,7 +191,7 @@ public final class BoltWriter {
         }
         // The bucket's root page, and its sequence, which etcd never uses.
         long root = levels.get(level).children.getFirst();
-        buckets.add(name, littleEndian(16).putLong(root).putLong(0).array());
+        buckets.put(name, littleEndian(16).putLong(root).putLong(0).array());
         levels.clear();
         lastKey = null;
         bucket = null;
@@ -201,10 +203,12 @@ public final class BoltWriter {
      */
     public boolean finish() throws IOException {
         if (pages() > pages) throw new IllegalStateException(pages() + " pages instead of at most " + pages);
-        if (buckets.bytes > PAGE_BYTES) throw new IllegalStateException("too many buckets for one page");
+        var root = new Elements();
+        buckets.forEach(root::add);
+        if (root.bytes > PAGE_BYTES) throw new IllegalStateException("too many buckets for one page");
         for (int i = 0; i < LEAF_BYTES / PAGE_BYTES; i++) {
             if (nextPage == pages - ROOT_PAGES) {
-                write(Page.LEAF, sorted(buckets), Page.BUCKET);
+                writeLeaf(root, Page.BUCKET);
                 return true;
             }
             out.write(ZEROS);
@@ -213,18 +217,9 @@ public final class BoltWriter {
         return false;
     }
 
-    private static Elements sorted(Elements buckets) {
-        var order = new ArrayList<Integer>();
-        for (int i = 0; i < buckets.keys.size(); i++) order.add(i);
-        order.sort((a, b) -> Arrays.compareUnsigned(buckets.keys.get(a), buckets.keys.get(b)));
-        var sorted = new Elements();
-        for (int i : order) sorted.add(buckets.keys.get(i), buckets.values.get(i));
-        return sorted;
-    }
-
-    private long write(int kind, Elements content, int flags) throws IOException {
+    private long writeLeaf(Elements content, int flags) throws IOException {
         int count = content.keys.size();
-        long page = writePageHeader(kind, count, content.bytes);
+        long page = writePageHeader(Page.LEAF, count, content.bytes);
         var elements = elements(count);
         int position = Page.ELEMENT_BYTES * count;
         for (int i = 0; i < count; i++) {

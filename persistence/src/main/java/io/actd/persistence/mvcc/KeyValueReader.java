@@ -14,8 +14,7 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches records by revision: from the cache, then from the write buffer, then from the backend. Thread-safe. */
-final class KeyValueReader {
-
+record KeyValueReader(BufferedBackend backend, RecordCache cache) {
     /** A record that is not cached, with its position in the selection. */
     private record Miss(long main, int sub, int position) {}
 
@@ -25,14 +24,6 @@ final class KeyValueReader {
     private static final int MAX_POINT_LOOKUPS = 4;
     // A seek costs about as much as skipping this many records.
     private static final int STEPS_BEFORE_SEEK = 8;
-
-    private final BufferedBackend backend;
-    private final RecordCache cache;
-
-    KeyValueReader(BufferedBackend backend, RecordCache cache) {
-        this.backend = backend;
-        this.cache = cache;
-    }
 
     /** Returns the selected key-values in order, or null if a record does not exist, because it was compacted. */
     @Nullable

@@ -1,5 +1,7 @@
 package io.actd.persistence.snapshot;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltWriter;
@@ -10,8 +12,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -49,7 +49,7 @@ public final class BoltSnapshot implements AutoCloseable {
     private final Backend.View view;
     private final List<Bucket> buckets;
     private final ChunkBuffer chunks = new ChunkBuffer();
-    private final MessageDigest sha256 = sha256();
+    private final Hasher sha256 = Hashing.sha256().newHasher();
     private final BoltWriter writer;
     private final long sizeBytes;
     private long sentBytes;
@@ -151,14 +151,6 @@ public final class BoltSnapshot implements AutoCloseable {
         }
     }
 
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** Returns the size of the file without the checksum. */
     public long sizeBytes() {
         return sizeBytes;
@@ -175,9 +167,9 @@ public final class BoltSnapshot implements AutoCloseable {
         var bytes = chunks.full.poll();
         if (bytes == null) {
             finished = true;
-            return new Chunk(sha256.digest(), 0);
+            return new Chunk(sha256.hash().asBytes(), 0);
         }
-        sha256.update(bytes);
+        sha256.putBytes(bytes);
         sentBytes += bytes.length;
         return new Chunk(bytes, sizeBytes - sentBytes);
     }

@@ -5,8 +5,6 @@ package io.actd.persistence.snapshot;
  * beginning.
  */
 public final class CorruptSnapshotException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     CorruptSnapshotException(String reason) {
         super(reason);
     }

@@ -56,11 +56,6 @@ public final class SnapshotEncoder implements AutoCloseable {
      * Starts a snapshot of the records that are flushed so far. They cover at least all entries that the WAL may have
      * discarded.
      */
-    public static SnapshotEncoder of(StateMachine state, long clusterId) {
-        return of(state, clusterId, CHUNK_BYTES);
-    }
-
-    /** Like {@link #of(StateMachine, long)}, with the given maximum chunk size. */
     public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
         return of(state.maintenance().flushedView(), clusterId, chunkBytes);
     }

@@ -9,8 +9,6 @@ import java.nio.file.Path;
  * <p>Nothing on disk has been modified at that point. The member must not start with this WAL.
  */
 public final class CorruptWalException extends LogRollbackException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Path path;
     private final long offset;
     private final String reason;

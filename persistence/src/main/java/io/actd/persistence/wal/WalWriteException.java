@@ -9,8 +9,6 @@ import java.nio.file.Path;
  * after a failed sync.
  */
 public final class WalWriteException extends UncheckedIOException {
-    private static final long serialVersionUID = 1L;
-
     /** Reports a failed {@code action}, a verb such as "open", on a file or directory. */
     public WalWriteException(String action, Path path, IOException cause) {
         super("WAL failed: " + action + " " + path + ": " + cause.getMessage(), cause);

@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,10 @@ final class BufferedBackendTest {
     @Test
     void randomOperationsOnLevelDb_matchAPlainMap(@TempDir Path directory) {
         for (long seed = 1; seed <= 3; seed++) {
-            run(seed, LevelDbBackend.open(directory.resolve("db" + seed), Clock.system(), new SystemDisk()));
+            run(
+                    seed,
+                    LevelDbBackend.open(
+                            directory.resolve("db" + seed), Clock.system(), new SystemDisk(), Optional.empty()));
         }
     }
 
@@ -180,7 +184,8 @@ final class BufferedBackendTest {
     @Test
     void closeAfterFailedFlush_writesNothing(@TempDir Path directory) {
         var failpoints = new Failpoints();
-        var backend = new BufferedBackend(LevelDbBackend.open(directory, Clock.system(), new SystemDisk()), failpoints);
+        var backend = new BufferedBackend(
+                LevelDbBackend.open(directory, Clock.system(), new SystemDisk(), Optional.empty()), failpoints);
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         failpoints.arm("backend-before-flush", hit -> {
             throw new UncheckedIOException(new IOException("Input/output error"));
@@ -190,7 +195,7 @@ final class BufferedBackendTest {
         backend.put(Bucket.META, bytes("b"), bytes("2"));
         backend.close();
 
-        try (var reopened = LevelDbBackend.open(directory, Clock.system(), new SystemDisk())) {
+        try (var reopened = LevelDbBackend.open(directory, Clock.system(), new SystemDisk(), Optional.empty())) {
             assertNull(reopened.get(Bucket.META, bytes("a")));
             assertNull(reopened.get(Bucket.META, bytes("b")));
         }

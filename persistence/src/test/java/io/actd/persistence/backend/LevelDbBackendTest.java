@@ -186,7 +186,7 @@ final class LevelDbBackendTest {
             for (var file : directory.resolve("db").toFile().listFiles((parent, name) -> !name.endsWith(".log")))
                 Files.copy(file.toPath(), copy.resolve(file.getName()));
         }
-        try (var withoutLogs = LevelDbBackend.open(copy, Clock.system(), new SystemDisk())) {
+        try (var withoutLogs = LevelDbBackend.open(copy, Clock.system(), new SystemDisk(), Optional.empty())) {
             for (int i = 0; i < 5; i++) assertArrayEquals(value, withoutLogs.get(Bucket.KEY, bytes("k" + i)));
         }
     }

@@ -185,7 +185,7 @@ final class SplitBackendTest {
         }
         var failure = assertThrows(UncheckedIOException.class, this::open);
         assertTrue(failure.toString().contains("has its revisions in the main database"), failure::toString);
-        try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk())) {
+        try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.empty())) {
             assertHolds(single, 1);
         }
     }

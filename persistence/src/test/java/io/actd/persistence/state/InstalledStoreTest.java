@@ -177,7 +177,8 @@ class InstalledStoreTest {
         leader.machine.flush();
         var behind = leader.behind(environment, 20);
         var old = behind.store();
-        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.CLUSTER_ID)) {
+        try (var snapshot = SnapshotEncoder.of(
+                leader.machine.state(), StateMachineFixture.CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
             behind.install(received(behind, snapshot)).close();
         }
         // A reader that holds the old store gets an exception; one that uses the state machine is unaffected.
@@ -192,7 +193,8 @@ class InstalledStoreTest {
         var leader = new RandomLeader(4);
         leader.some(30);
         leader.machine.flush();
-        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.CLUSTER_ID)) {
+        try (var snapshot = SnapshotEncoder.of(
+                leader.machine.state(), StateMachineFixture.CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
             leader.some(10);
             var ahead = leader.behind(environment, leader.log.size());
             var loaded = received(ahead, snapshot);

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.actd.client.Session;
 import io.actd.client.Store;
-import java.time.Duration;
-import java.util.Optional;
 
 /**
  * A lock for many readers or one writer. Readers that arrive after a waiting writer queue behind it, so writers do not
@@ -23,15 +21,11 @@ public final class InterProcessReadWriteLock {
 
     /** The lock for reading, shared with other readers. */
     public InterProcessLock readLock() {
-        return timeout -> acquire("/read/", "/write/", timeout);
+        return timeout -> waitQueue.acquire(path + "/read/", "", path + "/write/", timeout);
     }
 
     /** The exclusive lock for writing. */
     public InterProcessLock writeLock() {
-        return timeout -> acquire("/write/", "/", timeout);
-    }
-
-    private Optional<LockHandle> acquire(String own, String others, Duration timeout) throws InterruptedException {
-        return waitQueue.acquire(path + own, "", path + others, timeout);
+        return timeout -> waitQueue.acquire(path + "/write/", "", path + "/", timeout);
     }
 }

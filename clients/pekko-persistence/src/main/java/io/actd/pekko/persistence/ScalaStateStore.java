@@ -12,13 +12,7 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /** {@link StateStore} with Pekko's interface for Scala. {@code DurableStateBehavior} uses it also for actors in Java. */
-final class ScalaStateStore implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
-    private final StateStore store;
-
-    ScalaStateStore(StateStore store) {
-        this.store = store;
-    }
-
+record ScalaStateStore(StateStore store) implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
     @Override
     public Future<GetObjectResult<Object>> getObject(String id) {
         return FutureConverters.asScala(store.getObject(id).thenApply(found -> found.toScala()));

@@ -8,8 +8,6 @@ import java.util.Map;
 public final class CrashInjector {
     /** Unwinds the stack of a process that was killed while its code was running. */
     static final class CrashException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         CrashException(String location) {
             super("the process crashed at " + location);
         }

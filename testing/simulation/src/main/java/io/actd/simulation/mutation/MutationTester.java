@@ -3,7 +3,6 @@ package io.actd.simulation.mutation;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs simulations with each mutant, and prints the violated invariant and the number of seeds needed to find it. */
-final class MutationTester {
+/**
+ * Runs simulations with each mutant, and prints the violated invariant and the number of seeds needed to find it.
+ *
+ * @param root the project directory
+ * @param scratch the directory for mutated sources and classes
+ * @param timeout the maximum time for each mutant
+ */
+record MutationTester(Path root, Path scratch, Duration timeout) {
     /**
      * The result for a mutant.
      *
@@ -47,21 +52,6 @@ final class MutationTester {
     private static final String TABLE_HEADER = """
             | bug | source | what goes wrong | caught by | seeds needed |
             |---|---|---|---|--:|""";
-
-    private final Path root;
-    private final Path scratch;
-    private final Duration timeout;
-
-    /**
-     * @param root the project directory
-     * @param scratch the directory for mutated sources and classes
-     * @param timeout the maximum time for each mutant
-     */
-    MutationTester(Path root, Path scratch, Duration timeout) {
-        this.root = root;
-        this.scratch = scratch;
-        this.timeout = timeout;
-    }
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new Run()).execute(args));
@@ -91,7 +81,7 @@ final class MutationTester {
         private List<String> names = new ArrayList<>();
 
         @Override
-        public Integer call() {
+        public Integer call() throws IOException, InterruptedException {
             var root = Path.of("").toAbsolutePath();
             var tester = new MutationTester(
                     root, root.resolve("testing/simulation/target/mutants"), Duration.ofSeconds(timeoutSeconds));
@@ -108,15 +98,8 @@ final class MutationTester {
     }
 
     /** Compiles the mutant, and simulates up to {@code seeds} seeds. */
-    Result test(Mutant mutant, long seeds) {
-        try {
-            return simulate(mutant, compile(mutant), seeds);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+    Result test(Mutant mutant, long seeds) throws IOException, InterruptedException {
+        return simulate(mutant, compile(mutant), seeds);
     }
 
     private static String classPath() {

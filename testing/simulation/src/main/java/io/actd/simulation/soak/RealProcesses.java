@@ -1,5 +1,6 @@
 package io.actd.simulation.soak;
 
+import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +137,7 @@ final class RealProcesses {
         System.out.printf(
                 "seed %d: %d tests at scale %d in %.0f s: %s%n",
                 round.seed(), round.testNames().size(), round.scale(), (System.nanoTime() - startNanos) / 1e9, counts);
-        if (ok) deleteLogs(logs);
+        if (ok) new SystemDisk().delete(logs);
         else printReplayCommands(round, logs);
         return ok;
     }
@@ -178,13 +179,6 @@ final class RealProcesses {
             return files.filter(file -> file.toString().endsWith("." + testName + ".xml"))
                     .toList();
         }
-    }
-
-    private static void deleteLogs(Path logs) throws IOException {
-        try (var files = Files.list(logs)) {
-            for (var file : files.toList()) Files.delete(file);
-        }
-        Files.delete(logs);
     }
 
     /** Runs a shell command in the project's directory, with its output in {@code log}; true if it succeeded. */

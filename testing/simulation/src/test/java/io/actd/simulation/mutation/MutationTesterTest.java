@@ -42,12 +42,12 @@ class MutationTesterTest {
     /** Tests that the simulation can find a bug at all. */
     @Tag("soak")
     @Test
-    void quickMutant_isCaught() {
+    void quickMutant_isCaught() throws Exception {
         var name = "raft-two-votes-a-term";
         assertTrue(test(name, 20).caught(), "testing/mutation-test --seeds 20 " + name);
     }
 
-    private MutationTester.Result test(String name, long seeds) {
+    private MutationTester.Result test(String name, long seeds) throws Exception {
         var mutant = mutants().stream().filter(one -> one.name().equals(name)).toList();
         assertEquals(1, mutant.size(), name);
         return new MutationTester(ROOT, scratch, Duration.ofMinutes(2)).test(mutant.getFirst(), seeds);

@@ -1,4 +1,4 @@
-package io.actd.cli.actdctl;
+package io.actd.cli.common;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 
 /** A command that only groups subcommands, e.g. {@code member}. Without a subcommand it shows its help. */
 @Command(synopsisSubcommandLabel = "COMMAND")
-abstract class CommandGroup implements Runnable {
+public abstract class CommandGroup implements Runnable {
     @Spec
     @Nullable
     CommandSpec spec;

@@ -1,0 +1,42 @@
+package io.actd.cli.common;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The base class of commands that need no server. {@link CommandRunner} reports their exceptions. */
+public abstract class LocalCommand implements Callable<Integer> {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    protected abstract void run() throws IOException;
+
+    @Override
+    public final Integer call() throws IOException {
+        run();
+        return 0;
+    }
+
+    /** Returns the command of the whole tool. */
+    protected final CommandSpec root() {
+        return Objects.requireNonNull(spec).root();
+    }
+
+    /** Returns the value of {@code --write-out}. */
+    protected final String format() {
+        return root().findOption("--write-out").getValue();
+    }
+
+    /** Writes to standard output. */
+    protected final void print(CharSequence text) {
+        Objects.requireNonNull(spec).commandLine().getOut().append(text).flush();
+    }
+
+    /** Writes a line to standard error. */
+    protected final void printError(String line) {
+        Objects.requireNonNull(spec).commandLine().getErr().append(line + "\n").flush();
+    }
+}
