@@ -6,7 +6,7 @@ package io.actd.protocol;
  *
  * <p>Each constant is one level of the cluster's {@link ServerVersion}. Add new constants at the end, and never change
  * a level, because peers and logs identify features by it. When every member supports a feature, the leader raises
- * the cluster version through the log. From that entry on, {@code MembershipView.allows} is permanently true on all
+ * the cluster version through the log. From that entry on, {@code ClusterTable.allows} is permanently true on all
  * members.
  */
 public enum Feature {

@@ -3,10 +3,11 @@ package io.actd.actors.api;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.api.ResponseHeader;
 import java.util.concurrent.Executor;
 
-/** Gives access to the applied state. Thread-safe. */
-public interface ReadApi extends StatusApi {
+/** Gives access to the member's IDs, its Raft status and its applied state. Thread-safe. */
+public interface ReadApi {
     /** The applied state: serializable reads may use it at any time. */
     StateMachine state();
 
@@ -41,4 +42,13 @@ public interface ReadApi extends StatusApi {
 
     /** Runs {@code callback}, which must be quick, once everything applied so far is flushed to the backend. */
     void afterFlush(Runnable callback);
+
+    long memberId();
+
+    long clusterId();
+
+    RaftStatus status();
+
+    /** Returns a response header with the given revision and this member's ids and term (spec H-1). */
+    ResponseHeader header(long revision);
 }

@@ -2,7 +2,6 @@ package io.actd.actors.maintenance;
 
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.api.StatusApi;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.AlarmRequest;
@@ -30,7 +29,7 @@ public final class NoSpaceAlarm {
     }
 
     /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
-    public static CommandPayload of(StatusApi member, ProposalApi proposals) {
+    public static CommandPayload of(ReadApi member, ProposalApi proposals) {
         return command(AlarmRequest.AlarmAction.ACTIVATE, member.memberId(), proposals);
     }
 

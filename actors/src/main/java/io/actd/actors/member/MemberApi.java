@@ -1,19 +1,22 @@
 package io.actd.actors.member;
 
-import io.actd.actors.api.LeaseApi;
-import io.actd.actors.api.MembershipApi;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.watch.WatchApi;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
+import io.actd.protocol.extension.MemberStatus;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running member, as its process sees it: all interfaces of {@link io.actd.actors.api}, and its exit status.
+ * A running member, as its process sees it: its state and log, leases, watches, membership and exit status.
  * Thread-safe.
  */
-public interface MemberApi extends ProposalApi, ReadApi, LeaseApi, WatchApi, MembershipApi {
+public interface MemberApi extends ProposalApi, ReadApi {
     /** Returns the number of local commands and membership changes that are waiting to be applied. */
     int pendingProposals();
 
@@ -26,4 +29,41 @@ public interface MemberApi extends ProposalApi, ReadApi, LeaseApi, WatchApi, Mem
     /** Returns the failure that made this member exit; null if there was none. */
     @Nullable
     Throwable failure();
+
+    /** Renews a lease and responds with a {@code LeaseKeepAliveResponse} (spec L-10 to L-14). */
+    void keepAlive(long leaseId, ResponseCallback callback);
+
+    /**
+     * Responds with a {@code LeaseTimeToLiveResponse}, which lists the attached keys if {@code keys} is set (spec
+     * L-16).
+     */
+    void timeToLive(long leaseId, boolean keys, ResponseCallback callback);
+
+    /** Lists all leases in a {@code LeaseLeasesResponse} (spec L-17). */
+    void leases(ResponseCallback callback);
+
+    /**
+     * Changes the membership and responds with a {@code MemberListResponse} once the change is applied locally. It may
+     * be rejected by this member, by the leader, or when it is applied (spec cluster.md). It also fails after the
+     * request timeout, although it may still be applied later.
+     */
+    void changeMembers(MemberChange change, ResponseCallback callback);
+
+    /**
+     * Transfers leadership to voter {@code to} and responds with a {@code MoveLeaderResponse} once it is the leader
+     * (spec MT-12).
+     */
+    void transferLeadership(long to, ResponseCallback callback);
+
+    /** The peers that are connected to this member. */
+    PeerConnections connections();
+
+    /**
+     * Asks a member, which may be this one, for its version and applied index. The stage never fails. If the member is not
+     * connected or does not respond within half a second, the result has only {@code reachable}. It never has {@code member}.
+     */
+    CompletionStage<MemberStatus> statusOf(long memberId);
+
+    /** Returns the hub, which expects a {@link WatchHub.Open} for each new Watch RPC. */
+    ActorRef<WatchHub.Command> watchHub();
 }

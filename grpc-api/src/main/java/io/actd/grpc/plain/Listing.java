@@ -3,6 +3,7 @@ package io.actd.grpc.plain;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.actd.actors.request.RpcException;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import java.io.ByteArrayOutputStream;
@@ -47,7 +48,7 @@ final class Listing {
     private ByteString start() {
         if (last.isEmpty()) return request.rangeStart();
         boolean skips = folderLength(last) > 0 && last.byteAt(last.size() - 1) != -1;
-        return skips ? PlainRequest.prefixEnd(last) : last.concat(PlainRequest.ZERO);
+        return skips ? KeyRange.ofPrefix(last).end() : last.concat(PlainRequest.ZERO);
     }
 
     boolean isFull() {

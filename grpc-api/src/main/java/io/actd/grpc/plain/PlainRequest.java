@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Metadata;
+import io.actd.persistence.mvcc.KeyRange;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -73,16 +74,7 @@ final class PlainRequest {
 
     /** The {@code range_end} of the requested range. */
     ByteString rangeEnd() {
-        return isPrefix() ? prefixEnd(key) : ByteString.EMPTY;
-    }
-
-    /** The first key after all keys with this prefix; {@link #ZERO} if there is none. */
-    static ByteString prefixEnd(ByteString prefix) {
-        var bytes = prefix.toByteArray();
-        for (int i = bytes.length - 1; i >= 0; i--) {
-            if (++bytes[i] != 0) return ByteString.copyFrom(bytes, 0, i + 1);
-        }
-        return ZERO;
+        return isPrefix() ? KeyRange.ofPrefix(key).end() : ByteString.EMPTY;
     }
 
     /** Rejects all other parameters, so that a misspelt condition does not make a write unconditional. */

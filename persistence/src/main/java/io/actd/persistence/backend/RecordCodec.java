@@ -5,11 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import java.nio.charset.StandardCharsets;
-import java.util.function.BiConsumer;
 
 /** Encodes and decodes the keys and values of the small buckets (spec formats.md). */
 public final class RecordCodec {
-    private static final byte[] FIRST = {};
+    ;
 
     private RecordCodec() {}
 
@@ -35,12 +34,6 @@ public final class RecordCodec {
     /** Hex without padding, the form of member ids in keys (spec FM-72). */
     public static byte[] hex(long id) {
         return utf8(Long.toHexString(id));
-    }
-
-    public static void forEach(BufferedBackend backend, Bucket bucket, BiConsumer<byte[], byte[]> action) {
-        try (var records = backend.scan(bucket, FIRST, null)) {
-            while (records.next()) action.accept(records.key(), records.value());
-        }
     }
 
     public static <M extends Message> M parse(Parser<M> parser, byte[] bytes, Bucket bucket) {

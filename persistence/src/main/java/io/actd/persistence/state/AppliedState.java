@@ -12,7 +12,6 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.Operation.Result;
-import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.State;
 import io.actd.persistence.range.ResponseHeaders;
 import io.actd.persistence.state.StateMachine.Options;
@@ -95,7 +94,7 @@ final class AppliedState implements State {
         if (!hasId || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm); // a retry needs no space
         var user =
                 new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
-        var caller = permissions(user);
+        var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
         Supplier<Result> execution = () -> apply(command.evaluate(this, caller));
         return hasId ? requests.execute(entry, alarm, execution) : execution.get();
@@ -107,10 +106,6 @@ final class AppliedState implements State {
         } catch (RequestException e) {
             throw new IllegalStateException("a command was rejected after it had begun to write", e);
         }
-    }
-
-    Permissions permissions(AuthInfo user) {
-        return new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
     }
 
     @Override

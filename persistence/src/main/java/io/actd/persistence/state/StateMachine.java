@@ -1,19 +1,19 @@
 package io.actd.persistence.state;
 
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.operation.Operation;
-import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.State;
 import io.actd.persistence.range.ResponseHeaders;
-import io.actd.persistence.state.alarm.AlarmView;
+import io.actd.persistence.state.alarm.AlarmTable;
 import io.actd.persistence.state.auth.AuthState;
 import io.actd.persistence.state.auth.SimpleTokens;
+import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.persistence.state.cluster.ConfChangeEvaluator;
 import io.actd.persistence.state.cluster.ConfChanges;
-import io.actd.persistence.state.cluster.MembershipView;
 import io.actd.persistence.state.cluster.V2Entry;
 import io.actd.persistence.state.deduplication.RequestDeduplicator;
 import io.actd.persistence.state.lease.LeaseView;
@@ -65,17 +65,15 @@ public final class StateMachine implements AutoCloseable {
     private final Environment environment;
     private final Options options;
     private final ResponseHeaders headers;
-    private final CurrentState current;
 
-    private final StoreMaintenance maintenance;
+    /** Installing a snapshot replaces it. */
+    private volatile AppliedState current;
 
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
         this.options = options;
         this.headers = headers;
-        this.current = new CurrentState(initial);
-
-        this.maintenance = new StoreMaintenance(current, headers);
+        this.current = initial;
 
         initial.registerGauges(environment.memory());
     }
@@ -121,14 +119,14 @@ public final class StateMachine implements AutoCloseable {
      * @return the replaced store, which must be closed once its last flush has completed
      */
     public LoadedStore install(LoadedStore newer) {
-        var before = current.get();
+        var before = current;
         Invariant.check(
                 newer.state.consistentIndex.index() > before.consistentIndex.index(),
                 "installed-store-is-newer",
                 newer.state.consistentIndex.index(),
                 before.consistentIndex.index());
         newer.state.store.operations().addAll(before.store.operations());
-        current.set(newer.state);
+        current = newer.state;
         newer.state.registerGauges(environment.memory());
         return new LoadedStore(before);
     }
@@ -138,27 +136,27 @@ public final class StateMachine implements AutoCloseable {
      * Monotonic.
      */
     public long appliedIndex() {
-        return current.get().consistentIndex.index();
+        return current.consistentIndex.index();
     }
 
     /** Returns the store's revision, but advances only after {@link #appliedIndex} does. */
     public long appliedRevision() {
-        return current.get().appliedRevision;
+        return current.appliedRevision;
     }
 
     /** Returns the term of the entry at {@link #appliedIndex}. */
     public long appliedTerm() {
-        return current.get().consistentIndex.term();
+        return current.consistentIndex.term();
     }
 
     /** Returns the membership as of {@link #appliedIndex}. */
     public Membership membership() {
-        return current.get().cluster.membership();
+        return current.cluster.membership();
     }
 
     /** Returns the applied index, its term and the membership as one consistent value. */
     public SnapshotMetadata snapshotMetadata() {
-        return current.get().snapshotMetadata();
+        return current.snapshotMetadata();
     }
 
     /**
@@ -166,7 +164,7 @@ public final class StateMachine implements AutoCloseable {
      * exception is fatal for this member.
      */
     public ApplyResult apply(Entry entry) {
-        var consistentIndex = current.get().consistentIndex;
+        var consistentIndex = current.consistentIndex;
         Invariant.check(
                 entry.index() == consistentIndex.index() + 1, "apply-in-order", entry.index(), consistentIndex.index());
         var applied =
@@ -175,7 +173,7 @@ public final class StateMachine implements AutoCloseable {
                     case CONF_CHANGE -> applyConfChange(entry.payload());
                 };
         consistentIndex.advanceTo(entry.index(), entry.term());
-        current.get().appliedRevision = store().revision();
+        current.appliedRevision = store().revision();
         return applied;
     }
 
@@ -184,7 +182,7 @@ public final class StateMachine implements AutoCloseable {
         var v2Entry = payload instanceof CommandPayload ? null : V2Entry.parse(payload.bytes());
         var entry = v2Entry == null ? CommandPayload.requestOf(payload) : v2Entry.toV3();
         if (entry == null) return ApplyResult.NONE;
-        var state = current.get();
+        var state = current;
         var command = Commands.decode(entry);
         if (command == null) {
             var fields = new TreeSet<>(entry.getUnknownFields().asMap().keySet());
@@ -202,14 +200,14 @@ public final class StateMachine implements AutoCloseable {
 
     private ApplyResult applyConfChange(Payload payload) {
         var change = ConfChanges.parse(payload.bytes());
-        var state = current.get();
+        var state = current;
         var evaluator = new ConfChangeEvaluator(state.cluster, options.maxLearners());
         return execute(change.getId(), "", () -> AppliedState.apply(evaluator.evaluate(change, state)));
     }
 
     /** Observes what a command does to leases, members and history, so that it need not report that. */
     private ApplyResult execute(long requestId, String name, Supplier<Operation.Result> command) {
-        var state = current.get();
+        var state = current;
         var members = state.cluster.membership();
         long compacted = state.store.compactedRevision();
         try {
@@ -231,14 +229,14 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
     public BufferedBackend.@Nullable Flush beginFlush() {
-        var state = current.get();
+        var state = current;
         state.times.writeIfChanged();
         return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
     }
 
     /** Returns the current state. Do not keep it, and use {@link #read} for anything that reads records. */
     public State current() {
-        return current.get();
+        return current;
     }
 
     /**
@@ -247,7 +245,22 @@ public final class StateMachine implements AutoCloseable {
      * @throws io.actd.persistence.backend.BackendClosedException if the member has closed its store
      */
     public <T> T read(Function<State, T> read) {
-        return current.read(read);
+        return readTables(read);
+    }
+
+    <T> T readTables(Function<? super AppliedState, T> read) {
+        while (true) {
+            var used = current;
+            long compacted = used.store.compactedRevision();
+            try {
+                return read.apply(used);
+            } catch (BackendClosedException e) {
+                if (used == current) throw e;
+            } catch (ReadCompactedException e) {
+                if (used.store.compactedRevision() == compacted)
+                    throw new IllegalStateException("a record is missing", e);
+            }
+        }
     }
 
     /** Returns the {@code unix_millis} for a command that is proposed now: 0 until all members know that field. */
@@ -264,14 +277,14 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns the operations for hashing, copying, measuring and defragmenting the store. */
     public StoreMaintenance maintenance() {
-        return maintenance;
+        return new StoreMaintenance(this);
     }
 
     /** Returns whether a command that needs this much space would exceed this member's space quota (spec MT-6). */
     public boolean exceedsQuota(long costBytes) {
         return options.quotaBytes() > 0
                 && costBytes > 0
-                && current.get().backend.sizeBytes() + costBytes >= options.quotaBytes();
+                && current.backend.sizeBytes() + costBytes >= options.quotaBytes();
     }
 
     /** Returns the minimum TTL of leases granted through this member (spec L-2). */
@@ -284,68 +297,63 @@ public final class StateMachine implements AutoCloseable {
      * installed.
      */
     public boolean isCorrupt() {
-        return current.get().corrupt;
+        return current.corrupt;
     }
 
     /** Durably marks this store as corrupt. Blocking I/O. */
     public void markCorrupt() {
-        current.get().markCorrupt();
+        current.markCorrupt();
     }
 
     /** Returns the current store. A caller that keeps it may find its backend closed after a snapshot is installed. */
     public MvccStore store() {
-        return current.get().store;
+        return current.store;
     }
 
     /** Returns the leases of the current store. Do not keep the result. */
     public LeaseView leases() {
-        return current.get().leases;
+        return current.leases;
     }
 
     /** Returns the members of the current store. Do not keep the result. */
-    public MembershipView members() {
-        return current.get().cluster;
+    public ClusterTable members() {
+        return current.cluster;
     }
 
     /** Returns the alarms of the current store. Do not keep the result. */
-    public AlarmView alarms() {
-        return current.get().alarms;
+    public AlarmTable alarms() {
+        return current.alarms;
     }
 
     /** Returns the quotas with their usage, in the order of their prefixes. */
     public List<QuotaUsage> quotas() {
-        return current.get().quotas.list();
+        return current.quotas.list();
     }
 
     /** Returns the results that the current store keeps for retries. Do not keep the result. */
     public RequestDeduplicator requests() {
-        return current.get().requests;
+        return current.requests;
     }
 
     /** Returns the current users, roles and permissions. */
     public AuthState auth() {
-        return current.get().auth.current();
-    }
-
-    /** Returns the current permissions of a user. */
-    public Permissions permissions(AuthInfo user) {
-        return current.get().permissions(user);
+        return current.auth.current();
     }
 
     /** Returns the simple tokens of the current store. Do not keep the result. */
     public SimpleTokens tokens() {
-        return current.get().auth.tokens();
+        return current.auth.tokens();
     }
 
     /** Returns the heap used by records that are applied but not flushed, in bytes. */
     public long bufferedBytes() {
-        return current.get().backend.bufferedBytes();
+        return current.backend.bufferedBytes();
     }
 
     /** Flushes and closes the store. Call it after the last read has finished. */
     @Override
     public void close() {
-        var state = current.get();
+        var state = current;
         state.times.writeIfChanged();
         state.consistentIndex.writeIfAdvanced(state.backend);
         state.backend.close();

@@ -1,39 +1,33 @@
 package io.actd.persistence.state;
 
 import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.range.ResponseHeaders;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashResponse;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
  * The operations on the store as a whole: hashes, views for snapshots, sizes and defragmentation. None of them changes
  * the replicated state. Thread-safe, and still valid after a snapshot is installed.
  */
-public final class StoreMaintenance {
+public record StoreMaintenance(StateMachine machine) {
     /**
      * The approximate size of the records outside bucket {@code key}: consistent index, members and cluster version.
      */
     private static final long METADATA_BYTES = 1024;
 
-    private final CurrentState current;
-    private final ResponseHeaders headers;
-
-    StoreMaintenance(CurrentState current, ResponseHeaders headers) {
-        this.current = current;
-        this.headers = headers;
-    }
-
     /** Serves HashKV, the hash of the key-value history (spec MT-15). Blocking I/O. */
     public Outcome hashKv(HashKVRequest request) {
-        return current.serve(state -> {
+        return serve(state -> {
             var result = state.store.hashKv(request.getRevision());
             if (result.error() != null) return Outcome.failure(result.error());
             return Outcome.success(HashKVResponse.newBuilder()
-                    .setHeader(headers.at(result.storeRevision()))
+                    .setHeader(state.header(result.storeRevision()))
                     .setHash(result.hash())
                     .setCompactRevision(result.compactRevision())
                     .setHashRevision(result.hashRevision())
@@ -46,10 +40,10 @@ public final class StoreMaintenance {
      * MT-14). Blocking I/O.
      */
     public Outcome hash() {
-        return current.serve(state -> {
+        return serve(state -> {
             long revision = state.store.revision(); // when hashing begins (spec H-2)
             return Outcome.success(HashResponse.newBuilder()
-                    .setHeader(headers.at(revision))
+                    .setHeader(state.header(revision))
                     .setHash(state.backend.hash())
                     .build());
         });
@@ -57,22 +51,22 @@ public final class StoreMaintenance {
 
     /** Returns a view of the last flush, which covers at least what was reported as durable. It must be closed. */
     public Backend.View flushedView() {
-        return current.read(state -> state.backend.flushedView());
+        return machine.readTables(state -> state.backend.flushedView());
     }
 
     /** Like {@link #flushedView}, with upper bounds for its size. */
     public MvccStore.FlushedView flushedViewWithBounds() {
-        return current.read(state -> state.store.flushedView());
+        return machine.readTables(state -> state.store.flushedView());
     }
 
     /** Returns the physical size in bytes (spec MT-9). */
     public long dbSizeBytes() {
-        return current.get().store.sizeBytes();
+        return machine.store().sizeBytes();
     }
 
     /** Returns the part of {@link #dbSizeBytes} that is used by uncompacted records. */
     public long dbSizeInUseBytes() {
-        var store = current.get().store;
+        var store = machine.store();
         return Math.min(store.sizeInUseBytes() + METADATA_BYTES, store.sizeBytes());
     }
 
@@ -83,9 +77,17 @@ public final class StoreMaintenance {
      * @param pause see {@link MvccStore#defragment}
      */
     public void defragment(LongConsumer pause) {
-        current.read(state -> {
+        machine.readTables(state -> {
             state.store.defragment(pause);
             return state;
         });
+    }
+
+    private Outcome serve(Function<AppliedState, Outcome> read) {
+        try {
+            return machine.readTables(read);
+        } catch (BackendClosedException e) {
+            return Outcome.failure(EtcdError.STOPPED);
+        }
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.lease.LeasePage;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -35,8 +35,8 @@ class LeasePageTest {
     }
 
     private Outcome list(LeaseListRequest.Builder request) {
-        return Outcome.success(LeasePage.read(
-                request.build(), machine.state().current(), machine.state().permissions(AuthInfo.ANONYMOUS)));
+        return Outcome.success(
+                LeasePage.read(request.build(), machine.state().current(), Operations.root(machine.state())));
     }
 
     private List<List<LeaseInfo>> pages(LeaseListRequest.Builder request) {

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.ReadCompactedException;
-import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.kv.Search;
 import io.actd.persistence.state.quota.Usage;
 import io.actd.persistence.testkit.Operations;
@@ -152,7 +151,7 @@ class SearchTest {
         long children = 0;
         do {
             var page = (UsageResponse) new Usage(request.build(), 0)
-                    .read(machine.state().current(), machine.state().permissions(AuthInfo.MEMBER))
+                    .read(machine.state().current(), Operations.root(machine.state()))
                     .response();
             assertEquals(1_000_000, page.getTotal().getKeys());
             children += page.getChildrenCount();

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.quota.Usage;
+import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
@@ -38,7 +38,7 @@ class UsageTest {
 
     private UsageResponse usage(UsageRequest.Builder request) {
         return (UsageResponse) new Usage(request.build(), 0)
-                .read(machine.state().current(), machine.state().permissions(AuthInfo.MEMBER))
+                .read(machine.state().current(), Operations.root(machine.state()))
                 .response();
     }
 
@@ -79,7 +79,7 @@ class UsageTest {
     void passedDeadline_stopsTheScan() {
         machine.put("a", "");
         assertThrows(RequestException.class, () -> new Usage(UsageRequest.getDefaultInstance(), System.nanoTime() - 1)
-                .read(machine.state().current(), machine.state().permissions(AuthInfo.MEMBER)));
+                .read(machine.state().current(), Operations.root(machine.state())));
     }
 
     @ParameterizedTest

@@ -2,10 +2,12 @@ package io.actd.persistence.testkit;
 
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.operation.Operation;
+import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -30,7 +32,7 @@ public final class Operations {
         try {
             query.validate(new RequestLimits(1 << 20, 1000, 0));
             return Outcome.success(machine.read(state -> {
-                var result = query.read(state, machine.permissions(AuthInfo.MEMBER));
+                var result = query.read(state, root(machine));
                 return result.deferred() == null
                         ? result.response()
                         : result.deferred().readAll();
@@ -42,13 +44,17 @@ public final class Operations {
 
     /** Runs a query of key-values without reading them. */
     public static DeferredResponse locate(StateMachine machine, Query query) {
-        return query.read(machine.current(), machine.permissions(AuthInfo.MEMBER))
-                .deferred();
+        return query.read(machine.current(), root(machine)).deferred();
     }
 
     /** Returns whether other requests must not queue behind the query. */
     public static boolean isLong(StateMachine machine, Query query) {
         return query.cost(machine.current()).work() != Operation.Work.LOOKUP
                 || !locate(machine, query).isSmall();
+    }
+
+    /** Returns all permissions. */
+    public static Permissions root(StateMachine machine) {
+        return new AuthChecks(machine.auth(), () -> AuthInfo.MEMBER, machine.leases(), AuthChecks.Mode.FULL);
     }
 }

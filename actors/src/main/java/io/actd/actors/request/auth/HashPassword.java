@@ -4,10 +4,8 @@ import com.google.common.base.Utf8;
 import com.google.protobuf.Message;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
+import io.actd.persistence.operation.DelegatingOperation;
 import io.actd.persistence.operation.Operation;
-import io.actd.persistence.operation.Permissions;
-import io.actd.persistence.operation.RequestLimits;
-import io.actd.persistence.operation.State;
 import io.actd.persistence.state.auth.UserCommands;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -24,7 +22,7 @@ import java.util.function.Function;
  * @param withHash returns the command for a hash in Base64
  */
 public record HashPassword(Message request, String password, Function<String, Operation> withHash)
-        implements Procedure {
+        implements Procedure, DelegatingOperation {
     /** bcrypt would silently truncate longer passwords. */
     private static final int MAX_PASSWORD_BYTES = 72;
 
@@ -48,21 +46,12 @@ public record HashPassword(Message request, String password, Function<String, Op
 
     @Override
     public Policy policy() {
-        return withHash.apply("").policy().with(Consistency.REPLICATED);
+        return delegate().policy().with(Consistency.REPLICATED);
     }
 
     @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        withHash.apply("").authorize(caller, state);
-    }
-
-    /** Passwords have their own threads. */
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
+    public Operation delegate() {
+        return withHash.apply("");
     }
 
     @Override

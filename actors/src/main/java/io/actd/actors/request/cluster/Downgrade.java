@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.actd.actors.request.Call;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.state.cluster.ClusterCommands;
-import io.actd.persistence.state.cluster.MembershipView;
+import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
@@ -49,7 +49,7 @@ public record Downgrade(DowngradeRequest request) implements ClusterChange {
         });
     }
 
-    private String target(MembershipView members) {
+    private String target(ClusterTable members) {
         EtcdError.DOWNGRADE_FORMAT.throwIf(
                 !VERSION.matcher(request.getVersion()).matches());
         var cluster = members.version();

@@ -5,9 +5,9 @@ import io.actd.actors.request.PullSource;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.StreamOperation;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.DelegatingOperation;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.RequestLimits;
-import io.actd.persistence.operation.State;
 import io.actd.persistence.range.RangePages;
 import io.actd.persistence.range.RangeScan;
 import io.actd.persistence.state.kv.Range;
@@ -22,7 +22,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Sends a range in pages, which are read from the store as fast as the client consumes them (spec RS-1 to RS-6). */
-public record RangeStream(RangeRequest request) implements StreamOperation {
+public record RangeStream(RangeRequest request) implements StreamOperation, DelegatingOperation {
 
     @Override
     public Policy policy() {
@@ -37,7 +37,7 @@ public record RangeStream(RangeRequest request) implements StreamOperation {
     /** Spec RS-2: the checks of Range come first. */
     @Override
     public void validate(RequestLimits limits) {
-        new Range(request).validate(limits);
+        delegate().validate(limits);
         var order = request.getSortOrder();
         boolean byKey =
                 order == RangeRequest.SortOrder.ASCEND && request.getSortTarget() == RangeRequest.SortTarget.KEY;
@@ -46,13 +46,8 @@ public record RangeStream(RangeRequest request) implements StreamOperation {
     }
 
     @Override
-    public void authorize(Permissions caller, State state) {
-        new Range(request).authorize(caller, state);
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
+    public Operation delegate() {
+        return new Range(request);
     }
 
     @Override

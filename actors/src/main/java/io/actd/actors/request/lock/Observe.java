@@ -9,9 +9,8 @@ import io.actd.actors.request.RpcException;
 import io.actd.actors.request.StreamOperation;
 import io.actd.actors.request.kv.WatchKeys;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.operation.Permissions;
-import io.actd.persistence.operation.RequestLimits;
-import io.actd.persistence.operation.State;
+import io.actd.persistence.operation.DelegatingOperation;
+import io.actd.persistence.operation.Operation;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -22,24 +21,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** Streams the proclamations of each successive leader (spec EL-6). */
-public record Observe(LeaderRequest request) implements StreamOperation {
+public record Observe(LeaderRequest request) implements StreamOperation, DelegatingOperation {
 
     @Override
-    public Policy policy() {
-        return new ElectionLeader(request, false).policy();
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRead(WaitQueues.keyRange(request.getName()));
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
+    public Operation delegate() {
+        return new ElectionLeader(request, false);
     }
 
     @Override
@@ -52,7 +38,7 @@ public record Observe(LeaderRequest request) implements StreamOperation {
         var observer = new Observer(request.getName(), call, CallBudget.forOpenCall(call));
         call.onClose(observer.memory::close);
         observer.reserve(0);
-        return Source.repeat(new ElectionLeader(request, false))
+        return Source.repeat(delegate())
                 .flatMapConcat(leader -> Source.completionStageSource(
                         call.execute(leader, LeaderResponse.class).handle(observer::follow)))
                 .map(ResponseBody::of);

@@ -1,16 +1,17 @@
 package io.actd.actors.request.maintenance;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.operation.DelegatingOperation;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
-import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
 import io.actd.persistence.state.kv.Range;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.RangeRequest;
 
 /** The read behind the health endpoints, of one key that need not exist (spec OP-71). */
-public record HealthRead(boolean serializable) implements Query {
+public record HealthRead(boolean serializable) implements Query, DelegatingOperation {
 
     @Override
     public RangeRequest request() {
@@ -26,16 +27,8 @@ public record HealthRead(boolean serializable) implements Query {
     }
 
     @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
+    public Operation delegate() {
+        return new Range(request());
     }
 
     @Override

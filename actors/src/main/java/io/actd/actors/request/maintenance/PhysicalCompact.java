@@ -4,10 +4,8 @@ import com.google.protobuf.Message;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
 import io.actd.actors.request.RpcException;
+import io.actd.persistence.operation.DelegatingOperation;
 import io.actd.persistence.operation.Operation;
-import io.actd.persistence.operation.Permissions;
-import io.actd.persistence.operation.RequestLimits;
-import io.actd.persistence.operation.State;
 import io.actd.persistence.state.history.Compact;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
@@ -16,34 +14,21 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /** A compaction that responds only when its records are removed (spec C-3). */
-public record PhysicalCompact(CompactionRequest request) implements Procedure {
+public record PhysicalCompact(CompactionRequest request) implements Procedure, DelegatingOperation {
     /** Returns the operation for a request, which need not be physical. */
     public static Operation of(CompactionRequest request) {
         return request.getPhysical() ? new PhysicalCompact(request) : new Compact(request);
     }
 
     @Override
-    public Policy policy() {
-        return new Compact(request).policy();
-    }
-
-    @Override
-    public void validate(RequestLimits limits) {}
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        caller.requireRoot();
-    }
-
-    @Override
-    public Cost cost(State state) {
-        return Cost.LOOKUP;
+    public Operation delegate() {
+        return new Compact(request);
     }
 
     /** If the revision is compacted already, it waits too, for the compactions that were queued before it. */
     @Override
     public CompletionStage<Message> execute(Call call) {
-        var response = call.execute(new Compact(request), Message.class);
+        var response = call.execute(delegate(), Message.class);
         return response.handle((accepted, failure) ->
                         failure == null || RpcException.of(failure).is(EtcdError.COMPACTED))
                 .thenCompose(waits -> waits ? afterCompaction(call).thenCompose(done -> response) : response);

@@ -2,7 +2,7 @@ package io.actd.junit5.server;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import io.actd.actors.api.LeaseApi;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.HostProcess;
@@ -117,7 +117,7 @@ public final class EmbeddedServer {
     }
 
     /** True unless the leader reports that the lease is gone or has at least a second left. */
-    private static boolean isExpiring(LeaseApi leader, long lease, long deadlineNanos) {
+    private static boolean isExpiring(MemberApi leader, long lease, long deadlineNanos) {
         var stopping = new CompletableFuture<Boolean>();
         leader.timeToLive(
                 lease,

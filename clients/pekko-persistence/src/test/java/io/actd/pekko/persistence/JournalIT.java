@@ -92,7 +92,7 @@ class JournalIT {
     void replayOverSeveralPages_returnsAllEvents() throws Exception {
         var ledger = Ledger.of(system, "long");
         var events = IntStream.range(0, 500).mapToObj(i -> "e" + i).toList();
-        for (var event : events) ledger.tell(new Ledger.Write(List.of(event)), ActorRef.noSender());
+        for (var event : events) Ledger.write(ledger, event);
         assertEquals(500L, Ledger.<Long>ask(ledger, Ledger.Ask.SEQUENCE));
         Ledger.stop(system, ledger);
         assertEquals(events, replayed("long", Recovery.create()));

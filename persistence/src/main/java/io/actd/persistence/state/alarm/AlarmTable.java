@@ -3,7 +3,9 @@ package io.actd.persistence.state.alarm;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import java.util.ArrayList;
@@ -12,13 +14,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The active alarms and the commands that they block (spec MT-1 to MT-8). The key of an alarm's record is the encoded
  * alarm (spec FM-70); its value marks an {@link #isAutomatic automatic} alarm.
  * Modified by the writer thread, readable from any thread.
  */
-public final class AlarmTable implements AlarmView {
+public final class AlarmTable {
     /** The heap of an alarm with its metrics and its line in each Status response. */
     static final long ALARM_BYTES = 4096;
 
@@ -42,7 +45,7 @@ public final class AlarmTable implements AlarmView {
     public static AlarmTable load(BufferedBackend backend) {
         var table = new AlarmTable(backend);
         var records = new ArrayList<AlarmMember>();
-        RecordCodec.forEach(backend, Bucket.ALARM, (key, value) -> {
+        backend.forEach(Bucket.ALARM, (key, value) -> {
             var alarm = RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM);
             records.add(alarm);
             if (Arrays.equals(value, AUTOMATIC)) table.automatic.add(alarm);
@@ -51,17 +54,20 @@ public final class AlarmTable implements AlarmView {
         return table;
     }
 
-    @Override
+    /** Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}. */
     public List<AlarmMember> active(AlarmType type) {
         return type == AlarmType.UNRECOGNIZED ? List.of() : ofType(type.getNumber());
     }
 
-    @Override
+    /** Returns whether {@link #active} would return any alarm. */
     public boolean any(AlarmType type) {
         return !active.isEmpty() && !active(type).isEmpty();
     }
 
-    @Override
+    /**
+     * Returns whether this is an active NOSPACE alarm that a member raised, and may therefore clear. That is false for
+     * the alarms of clients, and for those from etcd's data.
+     */
     public boolean isAutomatic(AlarmMember alarm) {
         return automatic.contains(alarm);
     }
@@ -113,5 +119,11 @@ public final class AlarmTable implements AlarmView {
     /** Returns the table of a state. */
     public static AlarmTable of(State state) {
         return state.table(AlarmTable.class);
+    }
+
+    /** Returns the error for a request that an active alarm blocks, or null. CORRUPT takes precedence (spec MT-7, MT-8). */
+    public @Nullable EtcdError check(Operation.BlockedBy blockedBy) {
+        if (blockedBy != Operation.BlockedBy.NONE && any(AlarmType.CORRUPT)) return EtcdError.CORRUPT;
+        return blockedBy == Operation.BlockedBy.ANY_ALARM && any(AlarmType.NOSPACE) ? EtcdError.NO_SPACE : null;
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.persistence.state.auth;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.operation.AuthInfo;
@@ -9,8 +10,6 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -64,7 +63,8 @@ public final class AuthState {
 
         byte[] digest() {
             var known = digest;
-            if (known == null) digest = known = sha256().digest(role.toByteArray());
+            if (known == null)
+                digest = known = Hashing.sha256().hashBytes(role.toByteArray()).asBytes();
             return known;
         }
 
@@ -141,22 +141,17 @@ public final class AuthState {
     public @Nullable UserDigest digest(String name) {
         var user = user(name);
         if (user == null) return null;
-        var sha256 = sha256();
-        var password = sha256.digest(user.getPassword().toByteArray());
-        sha256.update(user.toBuilder().clearPassword().build().toByteArray());
+        var sha256 = Hashing.sha256().newHasher();
+        var password =
+                Hashing.sha256().hashBytes(user.getPassword().toByteArray()).asBytes();
+        sha256.putBytes(user.toBuilder().clearPassword().build().toByteArray());
         for (var roleName : user.getRolesList()) {
             var permissions = find(roles, roleName);
-            if (permissions != null) sha256.update(permissions.digest());
+            if (permissions != null) sha256.putBytes(permissions.digest());
         }
-        return new UserDigest(BASE64.encodeToString(password), BASE64.encodeToString(sha256.digest()));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM must support SHA-256", e);
-        }
+        return new UserDigest(
+                BASE64.encodeToString(password),
+                BASE64.encodeToString(sha256.hash().asBytes()));
     }
 
     /** Returns the role with this name, or null if there is none. */

@@ -33,13 +33,11 @@ public final class AuthTable {
 
     public static AuthTable load(BufferedBackend backend, SimpleTokens tokens) {
         var table = new AuthTable(backend, tokens);
-        RecordCodec.forEach(
-                backend,
+        backend.forEach(
                 Bucket.AUTH_USERS,
                 (key, record) -> table.state = table.current()
                         .withUser(RecordCodec.text(key), RecordCodec.parse(User.parser(), record, Bucket.AUTH_USERS)));
-        RecordCodec.forEach(
-                backend,
+        backend.forEach(
                 Bucket.AUTH_ROLES,
                 (key, record) -> table.state = table.current()
                         .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), record, Bucket.AUTH_ROLES)));

@@ -6,6 +6,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.operation.State;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.DowngradeInfo;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the cluster's state: the buckets members, members_removed and cluster, and the two records of bucket meta that
  * are derived from them (spec FM-68, FM-72, FM-73). Modified by the writer thread, readable from any thread.
  */
-public final class ClusterTable implements MembershipView {
+public final class ClusterTable {
     static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
     static final byte[] DOWNGRADE = RecordCodec.utf8("downgrade");
     private static final byte[] CONF_STATE = RecordCodec.utf8("confState");
@@ -61,14 +62,13 @@ public final class ClusterTable implements MembershipView {
     public static ClusterTable load(BufferedBackend backend, ServerVersion serverVersion) {
         var table = new ClusterTable(backend, serverVersion);
         var members = new ArrayList<Member>();
-        RecordCodec.forEach(backend, Bucket.MEMBERS, (key, value) -> {
+        backend.forEach(Bucket.MEMBERS, (key, value) -> {
             var member = MemberJson.member(value);
             members.add(member);
             table.setRegistration(member.getID(), MemberJson.registration(value));
         });
         table.replace(members);
-        RecordCodec.forEach(
-                backend,
+        backend.forEach(
                 Bucket.MEMBERS_REMOVED,
                 (key, value) -> table.removed.add(Long.parseUnsignedLong(RecordCodec.text(key), 16)));
         var version = table.readText(Bucket.CLUSTER, CLUSTER_VERSION);
@@ -79,12 +79,12 @@ public final class ClusterTable implements MembershipView {
         return table;
     }
 
-    @Override
+    /** Returns the members in ascending order of their unsigned ids (spec M-1). */
     public List<Member> all() {
         return members;
     }
 
-    @Override
+    /** Returns the member with this id, or null if there is none. */
     public @Nullable Member find(long memberId) {
         for (Member member : members) {
             if (member.getID() == memberId) return member;
@@ -92,12 +92,15 @@ public final class ClusterTable implements MembershipView {
         return null;
     }
 
-    @Override
+    /** Returns whether this id belonged to a removed member, and so can never be used again. */
     public boolean wasRemoved(long memberId) {
         return removed.contains(memberId);
     }
 
-    @Override
+    /**
+     * Returns the disk ids that the log records, by member id; 0 while the cluster waits for a member's first disk.
+     * Initial members are not included.
+     */
     public Map<Long, Long> disks() {
         var disks = new HashMap<Long, Long>();
         registrations.forEach((id, registration) -> {
@@ -106,7 +109,7 @@ public final class ClusterTable implements MembershipView {
         return disks;
     }
 
-    @Override
+    /** Returns whether this learner is promoted automatically as soon as it has caught up. */
     public boolean isAutoPromote(long memberId) {
         return registrationOf(memberId).autoPromote();
     }
@@ -135,17 +138,17 @@ public final class ClusterTable implements MembershipView {
         registrations = Map.copyOf(changed);
     }
 
-    @Override
+    /** Returns the version that all members support, or null until it is decided (spec MT-17). */
     public @Nullable ServerVersion version() {
         return version;
     }
 
-    @Override
+    /** Returns the storage version, such as {@code 3.6.0}, or null below 3.6 (spec FM-68, MT-9). */
     public @Nullable String storageVersion() {
         return storageVersion;
     }
 
-    @Override
+    /** Returns the downgrade in progress, or the default instance if there is none (spec MT-16). */
     public DowngradeInfo downgradeInfo() {
         return downgradeInfo;
     }
@@ -292,5 +295,25 @@ public final class ClusterTable implements MembershipView {
             (isVoter ? voters : learners).add(member.getID());
         }
         return Membership.of(voters, learners);
+    }
+
+    /**
+     * Returns the version reported to clients, such as {@code 3.7.0}, or the target of a downgrade. Null until it is
+     * decided.
+     */
+    public @Nullable String clusterVersion() {
+        var downgrade = downgradeInfo();
+        if (downgrade.getEnabled()) return downgrade.getTargetVersion();
+        var version = version();
+        return version == null ? null : version.toEtcdVersion();
+    }
+
+    /**
+     * Returns whether all members support a feature, now and in the future. Only then may it be used in proposals or
+     * peer messages.
+     */
+    public boolean allows(Feature feature) {
+        var version = version();
+        return version != null && version.has(feature);
     }
 }

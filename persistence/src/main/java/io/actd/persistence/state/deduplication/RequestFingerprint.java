@@ -1,13 +1,13 @@
 package io.actd.persistence.state.deduplication;
 
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.operation.Command;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,11 +52,6 @@ public record RequestFingerprint(long unixMillis, long id, long request) {
 
     /** The first eight bytes of the SHA-256. */
     static long hash(byte[] bytes) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Longs.fromByteArray(Hashing.sha256().hashBytes(bytes).asBytes());
     }
 }

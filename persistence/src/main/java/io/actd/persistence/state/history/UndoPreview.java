@@ -1,9 +1,10 @@
 package io.actd.persistence.state.history;
 
 import io.actd.persistence.mvcc.RangeHistory;
+import io.actd.persistence.operation.DelegatingOperation;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
-import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.UndoRequest;
@@ -12,7 +13,7 @@ import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reports what an {@link Undo} would change now, or the error with which its revisions or its size would make it fail. */
-public record UndoPreview(UndoRequest request) implements Query {
+public record UndoPreview(UndoRequest request) implements Query, DelegatingOperation {
 
     @Override
     public Policy policy() {
@@ -20,13 +21,8 @@ public record UndoPreview(UndoRequest request) implements Query {
     }
 
     @Override
-    public void validate(RequestLimits limits) {
-        new Undo(request).validate(limits);
-    }
-
-    @Override
-    public void authorize(Permissions caller, State state) {
-        new Undo(request).authorize(caller, state);
+    public Operation delegate() {
+        return new Undo(request);
     }
 
     @Override

@@ -26,26 +26,9 @@ import org.jspecify.annotations.Nullable;
  * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
  */
 public final class LeaseTable implements LeaseView {
-    private static final class LeaseEntry {
-        final long leaseId;
-        final long ttlSeconds;
-        final long grantId;
-        volatile long remainingSeconds;
-
-        LeaseEntry(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
-            this.leaseId = leaseId;
-            this.ttlSeconds = ttlSeconds;
-            this.grantId = grantId;
-            this.remainingSeconds = remainingSeconds;
-        }
-
-        LeaseInfo info() {
-            return new LeaseInfo(leaseId, ttlSeconds, remainingSeconds, grantId);
-        }
-    }
 
     private final BufferedBackend backend;
-    private final ConcurrentMap<Long, LeaseEntry> leases = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, LeaseInfo> leases = new ConcurrentHashMap<>();
     /** The lease of each key that has one (spec L-9). */
     private final PackedKeyMap leaseByKey = new PackedKeyMap();
     /** The reverse index: a set of lease IDs, each followed by a key. */
@@ -67,19 +50,18 @@ public final class LeaseTable implements LeaseView {
     /** Loads the stored leases. The caller attaches their keys while it loads the key-values. */
     public static LeaseTable load(BufferedBackend backend, long localMinTtlSeconds) {
         var table = new LeaseTable(backend, localMinTtlSeconds);
-        RecordCodec.forEach(backend, Bucket.LEASE, (key, value) -> {
+        backend.forEach(Bucket.LEASE, (key, value) -> {
             var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
             table.leases.put(
                     record.getID(),
-                    new LeaseEntry(record.getID(), record.getTTL(), record.getRemainingTTL(), record.getGrantId()));
+                    new LeaseInfo(record.getID(), record.getTTL(), record.getRemainingTTL(), record.getGrantId()));
         });
         return table;
     }
 
     @Override
     public @Nullable LeaseInfo find(long leaseId) {
-        var lease = leases.get(leaseId);
-        return lease == null ? null : lease.info();
+        return leases.get(leaseId);
     }
 
     @Override
@@ -89,8 +71,7 @@ public final class LeaseTable implements LeaseView {
 
     @Override
     public List<LeaseInfo> all() {
-        var all = new ArrayList<LeaseInfo>();
-        for (LeaseEntry lease : leases.values()) all.add(lease.info());
+        var all = new ArrayList<>(leases.values());
         all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
         return all;
     }
@@ -98,10 +79,10 @@ public final class LeaseTable implements LeaseView {
     /** Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all leases. */
     List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
         var first = new TreeMap<Long, LeaseInfo>();
-        for (LeaseEntry lease : leases.values()) {
-            long id = lease.leaseId;
+        for (LeaseInfo lease : leases.values()) {
+            long id = lease.leaseId();
             if (id < fromId || (first.size() == limit && id > first.lastKey()) || !filter.test(id)) continue;
-            first.put(id, lease.info());
+            first.put(id, lease);
             if (first.size() > limit) first.pollLastEntry();
         }
         return List.copyOf(first.values());
@@ -128,7 +109,7 @@ public final class LeaseTable implements LeaseView {
     }
 
     public void grant(long leaseId, long ttlSeconds, long grantId) {
-        store(new LeaseEntry(leaseId, ttlSeconds, 0, grantId));
+        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId));
         changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
     }
 
@@ -138,14 +119,13 @@ public final class LeaseTable implements LeaseView {
      */
     boolean hasGrant(long leaseId, List<Long> grantIds, int position) {
         var lease = leases.get(leaseId);
-        return lease != null && (grantIds.isEmpty() || grantIds.get(position) == lease.grantId);
+        return lease != null && (grantIds.isEmpty() || grantIds.get(position) == lease.grantId());
     }
 
     /** Records the remaining TTL of an existing lease, or clears it if it is 0 (spec L-7). */
     void checkpoint(long leaseId, long remainingSeconds) {
         var lease = Objects.requireNonNull(leases.get(leaseId));
-        lease.remainingSeconds = remainingSeconds;
-        store(lease);
+        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId()));
         changes.add(new LeaseChange.Checkpointed(leaseId, remainingSeconds));
     }
 
@@ -194,15 +174,15 @@ public final class LeaseTable implements LeaseView {
         return out.array();
     }
 
-    private void store(LeaseEntry lease) {
-        leases.put(lease.leaseId, lease);
+    private void store(LeaseInfo lease) {
+        leases.put(lease.leaseId(), lease);
         var record = Lease.newBuilder()
-                .setID(lease.leaseId)
-                .setTTL(lease.ttlSeconds)
-                .setRemainingTTL(lease.remainingSeconds)
-                .setGrantId(lease.grantId)
+                .setID(lease.leaseId())
+                .setTTL(lease.ttlSeconds())
+                .setRemainingTTL(lease.remainingSeconds())
+                .setGrantId(lease.grantId())
                 .build();
-        backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId), record.toByteArray());
+        backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId()), record.toByteArray());
     }
 
     /** Returns the table of a state. */

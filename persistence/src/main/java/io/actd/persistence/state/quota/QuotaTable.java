@@ -58,7 +58,7 @@ public final class QuotaTable implements SizeListener {
 
     public static QuotaTable load(BufferedBackend backend, MvccStore store) {
         var table = new QuotaTable(backend, store);
-        RecordCodec.forEach(backend, Bucket.QUOTAS, (key, value) -> {
+        backend.forEach(Bucket.QUOTAS, (key, value) -> {
             var counter = new Counter(RecordCodec.parse(Quota.parser(), value, Bucket.QUOTAS));
             table.counters.put(counter.prefix, counter);
         });
