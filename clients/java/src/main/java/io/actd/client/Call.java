@@ -125,9 +125,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     void start() {
-        // Executing a grant twice is harmless, but leaves an unused lease.
-        boolean wantsId = (idempotency == Idempotency.AT_MOST_ONCE || method == LeaseGrpc.getLeaseGrantMethod())
-                && RequestIds.appliesTo(method);
+        // Lease calls are retried even without an ID. But a second grant leaves an unused lease, and a second
+        // revocation may hit a new lease with the same ID.
+        boolean wantsId =
+                (idempotency == Idempotency.AT_MOST_ONCE || LeaseGrpc.SERVICE_NAME.equals(method.getServiceName()))
+                        && RequestIds.METHODS.contains(method);
         if (wantsId || !extensionHeaders.keys().isEmpty()) startAfterProbe(wantsId);
         else tryNextEndpoint();
     }

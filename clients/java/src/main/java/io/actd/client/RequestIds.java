@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -21,6 +22,15 @@ import org.jspecify.annotations.Nullable;
  * member may have ignored the ID and then have been upgraded. Later calls refresh the answer in the background.
  */
 final class RequestIds {
+    /** The methods that a cluster which supports IDs applies once for each ID. */
+    static final Set<MethodDescriptor<?, ?>> METHODS = Set.of(
+            KVGrpc.getPutMethod(),
+            KVGrpc.getTxnMethod(),
+            KVGrpc.getDeleteRangeMethod(),
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrpc.getLeaseRevokeMethod(),
+            ExtensionGrpc.getUndoMethod());
+
     private static final long MIN_REFRESH_NANOS = Duration.ofMillis(100).toNanos();
     private static final long MAX_REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -45,15 +55,6 @@ final class RequestIds {
 
     RequestIds(Supplier<Call<?, ?, Boolean>> askCluster) {
         this.askCluster = askCluster;
-    }
-
-    /** Whether a cluster that supports IDs applies this method once for each ID. */
-    static boolean appliesTo(MethodDescriptor<?, ?> method) {
-        return method == KVGrpc.getPutMethod()
-                || method == KVGrpc.getTxnMethod()
-                || method == KVGrpc.getDeleteRangeMethod()
-                || method == LeaseGrpc.getLeaseGrantMethod()
-                || method == ExtensionGrpc.getUndoMethod();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,14 +12,21 @@ import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.testkit.Polling;
 import io.actd.testkit.TcpProxy;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -51,6 +59,8 @@ class RetryTest {
     private final Queue<Status> putErrors = new ConcurrentLinkedQueue<>();
     private final Queue<Status> loginErrors = new ConcurrentLinkedQueue<>();
     private final Queue<Status> probeErrors = new ConcurrentLinkedQueue<>();
+    private final Queue<Status> revokeErrors = new ConcurrentLinkedQueue<>();
+    private final List<String> revokeIds = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<?> mayRespond = CompletableFuture.completedFuture(null);
     private Server server;
     private Store client;
@@ -76,6 +86,15 @@ class RetryTest {
                 .build();
     }
 
+    private final class RevokeIdRecorder implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            revokeIds.add(headers.get(Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER)));
+            return next.startCall(call, headers);
+        }
+    }
+
     @BeforeEach
     void start() throws Exception {
         var put = PutResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(REVISION));
@@ -85,6 +104,12 @@ class RetryTest {
                 .addService(scripted(KVGrpc.getPutMethod(), putErrors, put.build()))
                 .addService(scripted(AuthGrpc.getAuthenticateMethod(), loginErrors, login.build()))
                 .addService(scripted(MaintenanceGrpc.getStatusMethod(), probeErrors, status.build()))
+                .addService(ServerInterceptors.intercept(
+                        scripted(
+                                LeaseGrpc.getLeaseRevokeMethod(),
+                                revokeErrors,
+                                LeaseRevokeResponse.getDefaultInstance()),
+                        new RevokeIdRecorder()))
                 .build()
                 .start();
         client = Store.connect(Settings.of("http://127.0.0.1:" + server.getPort())
@@ -158,6 +183,14 @@ class RetryTest {
             assertEquals(REVISION, put.join());
             assertNotSame(unresponsive, endpoints.current());
         });
+    }
+
+    @Test
+    void revokeAfterLostResponse_isRetriedWithTheSameId() {
+        revokeErrors.add(LOST);
+        client.revokeLease(1);
+        assertNotNull(revokeIds.getFirst());
+        assertEquals(Collections.nCopies(2, revokeIds.getFirst()), revokeIds);
     }
 
     @Test
