@@ -12,7 +12,9 @@ import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
 import io.actd.protocol.EtcdError;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -43,6 +45,11 @@ public final class Gateway {
         this.bodies = new RequestBodyReader(
                 processor.settings().limits().maxReceiveBytes(), processor.memory(), requestTimeout, materializer);
         this.streams = new JsonStreams(processor, bodies);
+    }
+
+    /** Returns the methods by their paths, such as {@code /v3/kv/range}. */
+    public static Map<String, RpcMethod<?>> routes() {
+        return Collections.unmodifiableMap(Routes.BY_PATH);
     }
 
     /** The OpenAPI document of the methods served here. */
