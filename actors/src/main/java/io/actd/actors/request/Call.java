@@ -181,6 +181,12 @@ public final class Call {
         });
     }
 
+    /** Frees the memory of a response stream. Its last messages may wait in the transport after the call has ended. */
+    public void releaseWhenSent(Runnable release) {
+        var lifetime = caller.origin().lifetime();
+        onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
+    }
+
     /**
      * Declares that the call may wait indefinitely, and has reserved its memory in a {@link CallBudget}. From now on it fails if
      * its client goes away, or for the same reasons as an endless stream; {@code onFailure} then runs.

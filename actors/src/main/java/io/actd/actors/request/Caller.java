@@ -50,8 +50,10 @@ public record Caller(
      *
      * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
      * @param closed completes when the response has been sent or the client has certainly gone
+     * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
      */
-    public record Lifetime(CompletableFuture<Done> cancelled, CompletableFuture<Done> closed) {}
+    public record Lifetime(
+            CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {}
 
     /** What identifies the user. */
     public sealed interface Credentials {

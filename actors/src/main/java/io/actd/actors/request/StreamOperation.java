@@ -8,7 +8,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public interface StreamOperation extends Operation {
     /**
      * Returns the responses. The source may never be materialized, so anything that is acquired earlier must be released
-     * {@link Call#onClose with the call}.
+     * {@link Call#onClose with the call}, and the memory of responses {@link Call#releaseWhenSent after them}.
      */
     Source<ResponseBody, NotUsed> open(Call call);
 

@@ -61,7 +61,8 @@ abstract class Exchange {
     final ClientConnection connection;
     final RequestBody body;
 
-    private final Caller.Lifetime lifetime = new Caller.Lifetime(new CompletableFuture<>(), new CompletableFuture<>());
+    private final Caller.Lifetime lifetime =
+            new Caller.Lifetime(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
 
     /** Charged to the connection's memory. The only field that the thread of the stream uses. */
     private final AtomicInteger writeAheadBytes = new AtomicInteger();
@@ -294,7 +295,7 @@ abstract class Exchange {
 
     private void finish(ChannelFuture written) {
         written.addListener(done -> {
-            release.run();
+            releaseResponse();
             responded = true;
             closeIfDone();
             body.discardIfIgnored(); // last, so that the stream is not reset: some clients would drop the response
@@ -309,7 +310,7 @@ abstract class Exchange {
     final ChannelFuture countIfStalled(ChannelFuture written, int bytes) {
         var timer = connection.schedule(
                 () -> {
-                    release.run();
+                    releaseResponse();
                     count(written, bytes);
                 },
                 connection.port.settings.requestTimeout.dividedBy(2));
@@ -329,6 +330,11 @@ abstract class Exchange {
         }
         chunkBytes = bytes;
         written.addListener(done -> freeChunk());
+    }
+
+    private void releaseResponse() {
+        release.run();
+        lifetime.released().complete(Done.getInstance());
     }
 
     private void freeChunk() {
@@ -355,7 +361,7 @@ abstract class Exchange {
         if (!lifetime.closed().complete(Done.getInstance())) return;
         head = null;
         body.discard();
-        release.run();
+        releaseResponse();
         freeChunk();
         connection.memory.release(headBytes);
         if (stream != null) stream.shutdown();

@@ -67,7 +67,7 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
                     request,
                     call.memory(MemoryBudgets.Budget.REPLIES),
                     maxBytes);
-            return new PullSource.Cursor<>(pages::next, pages::close);
+            return new PullSource.Cursor<>(pages::next, () -> call.releaseWhenSent(pages::close));
         };
         return PullSource.of(() -> CompletableFuture.supplyAsync(open, member.listExecutor()), member.listExecutor())
                 .map(page -> ResponseBody.of(

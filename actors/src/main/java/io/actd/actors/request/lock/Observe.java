@@ -36,7 +36,7 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
     @Override
     public Source<ResponseBody, NotUsed> open(Call call) {
         var observer = new Observer(request.getName(), call, CallBudget.forOpenCall(call));
-        call.onClose(observer.memory::close);
+        call.releaseWhenSent(observer.memory::close);
         observer.reserve(0);
         return Source.repeat(delegate())
                 .flatMapConcat(leader -> Source.completionStageSource(

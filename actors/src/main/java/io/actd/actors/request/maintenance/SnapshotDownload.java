@@ -62,7 +62,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         var member = call.member();
         var memory = call.memory(MemoryBudgets.Budget.REPLIES).reserve();
         EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryResize(RESERVED_BYTES));
-        call.onClose(memory::close);
+        call.releaseWhenSent(memory::close);
         var flushed = new CompletableFuture<Done>();
         member.afterFlush(() -> flushed.complete(Done.getInstance()));
         var reads = member.blockingExecutor();

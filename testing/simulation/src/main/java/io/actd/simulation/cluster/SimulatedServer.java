@@ -113,7 +113,10 @@ public final class SimulatedServer {
     }
 
     private Caller.Origin origin(CompletableFuture<Done> cancelled) {
-        return new Caller.Origin(null, processor.memory().forConnection(), new Caller.Lifetime(cancelled, cancelled));
+        return new Caller.Origin(
+                null,
+                processor.memory().forConnection(),
+                new Caller.Lifetime(cancelled, cancelled, CompletableFuture.completedFuture(Done.getInstance())));
     }
 
     /** Uses no materialized {@code CompletionStage}, because its dependent stages would run on the common pool. */
