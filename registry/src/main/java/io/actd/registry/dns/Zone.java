@@ -48,7 +48,7 @@ final class Zone {
         /** With the number of their keys. A hash table would keep its largest size, which the budget does not count. */
         private final Map<Rdata, Long> records = new TreeMap<>(ORDER);
 
-        /** The owners at this name and below it. */
+        /** The owners at this name, and the names directly below it. */
         private int references;
 
         /** Null until the first query after a change. */
@@ -111,7 +111,6 @@ final class Zone {
             var name = owner.name();
             bytes += delta * (OWNER_BYTES + name.length());
             var node = reference(name, delta);
-            for (int skip = 1; skip <= name.labels() - origin.labels(); skip++) reference(new Name(name, skip), delta);
             for (var record : owner.records()) {
                 node.records.merge(record, delta, Long::sum);
                 node.records.remove(record, 0L);
@@ -123,11 +122,12 @@ final class Zone {
 
     private Node reference(Name name, long delta) {
         var node = nodes.computeIfAbsent(name, absent -> new Node());
-        if (node.references == 0) bytes += NODE_BYTES + name.length();
+        boolean created = node.references == 0;
         node.references += (int) delta;
-        if (node.references == 0) {
-            nodes.remove(name);
-            bytes -= NODE_BYTES + name.length();
+        if (node.references == 0) nodes.remove(name);
+        if (created || node.references == 0) {
+            bytes += delta * (NODE_BYTES + name.length());
+            if (name.labels() > origin.labels()) reference(new Name(name, 1), delta);
         }
         return node;
     }
