@@ -17,6 +17,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +30,10 @@ final class FaultInjectingMember implements MemberApi {
     private final MemberApi member;
     private volatile boolean leaderless;
     private volatile boolean congested;
+
+    /** If set, receives the actions that complete keep-alives. */
+    volatile @Nullable Collection<Runnable> heldKeepAlives;
+
     private volatile long memberId;
     private final AtomicReference<@Nullable CommandPayload> missing = new AtomicReference<>();
     private final AtomicReference<@Nullable CommandPayload> overtaking = new AtomicReference<>();
@@ -185,7 +190,9 @@ final class FaultInjectingMember implements MemberApi {
 
     @Override
     public void keepAlive(long leaseId, ResponseCallback callback) {
-        member.keepAlive(leaseId, callback);
+        var held = heldKeepAlives;
+        if (held == null) member.keepAlive(leaseId, callback);
+        else member.keepAlive(leaseId, outcome -> held.add(() -> callback.complete(outcome)));
     }
 
     @Override

@@ -20,7 +20,9 @@ public enum Feature {
      */
     EXTENSIONS(7, "0.1.0"),
     /** The results of writes are kept for longer, so that request IDs are accepted after a clock was set back. */
-    CLOCK_CORRECTIONS(8, "0.1.1");
+    CLOCK_CORRECTIONS(8, "0.1.1"),
+    /** Requests that are forwarded to the leader, and their responses, travel in batches. */
+    BATCHED_FORWARDING(9, "0.1.1");
 
     private final int level;
     private final String since;

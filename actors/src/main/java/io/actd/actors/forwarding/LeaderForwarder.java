@@ -1,5 +1,7 @@
 package io.actd.actors.forwarding;
 
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -9,11 +11,13 @@ import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.LeaderRequest;
 import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
@@ -21,9 +25,11 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -88,11 +94,22 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     /** This member tried to serve the request locally, but was no longer the leader. */
     private record Retry(PendingRequest request) implements Command {}
 
+    /** The request of a peer has been served. */
+    private record Respond(LeaderResponse response) implements Command {}
+
+    /** Follows the messages that were in the mailbox when a batch began. */
+    private enum Flush implements Command {
+        INSTANCE
+    }
+
     private enum Tick implements Command {
         INSTANCE
     }
 
     private static final int MAX_PENDING = 10_000;
+
+    /** A batch of this size is small enough to be exempt from the byte limit of a busy channel. */
+    private static final int MAX_BATCH = 48;
 
     /** A request that awaits its response. */
     private static final class PendingRequest {
@@ -121,6 +138,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private final long resendNanos;
     private final long requestTimeoutNanos;
     private final Map<Long, PendingRequest> pending = new HashMap<>();
+    private final Map<Long, List<PeerMessage>> batches = new TreeMap<>();
     private long lastRequestId;
 
     private LeaderForwarder(
@@ -168,6 +186,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
                 case PeerResponse result -> onPeerResponse(result.response());
                 case Retry retry -> register(retry.request());
                 case LeaderChanged changed -> onLeaderChanged();
+                case Respond respond -> enqueue(respond.response());
+                case Flush flush -> flush();
                 case Tick tick -> onTick();
             }
         } catch (RuntimeException e) {
@@ -185,6 +205,31 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             return this;
         }
         return Behaviors.unhandled();
+    }
+
+    // ---- batches
+
+    private void enqueue(PeerMessage message) {
+        if (batches.isEmpty()) self.tell(Flush.INSTANCE);
+        batches.computeIfAbsent(message.to(), peer -> new ArrayList<>()).add(message);
+    }
+
+    private void flush() {
+        int maxBatch = member.state().members().allows(Feature.BATCHED_FORWARDING) ? MAX_BATCH : 1;
+        batches.forEach((peer, messages) -> {
+            for (var batch : Lists.partition(messages, maxBatch))
+                peers.send(batch.size() == 1 ? batch.getFirst() : combine(peer, batch));
+        });
+        batches.clear();
+    }
+
+    private PeerMessage combine(long peer, List<PeerMessage> batch) {
+        var all = FluentIterable.from(batch);
+        return new PeerMessage.LeaderBatch(
+                member.memberId(),
+                peer,
+                all.filter(LeaderRequest.class).toList(),
+                all.filter(LeaderResponse.class).toList());
     }
 
     // ---- local requests
@@ -217,7 +262,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         call.sentTo = leader;
         call.sentNanos = clock.nanoTime();
 
-        peers.send(new LeaderRequest(member.memberId(), leader, id, call.forward.forwarded()));
+        enqueue(new LeaderRequest(member.memberId(), leader, id, call.forward.forwarded()));
     }
 
     /** Called on any thread. */
@@ -319,7 +364,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private void respond(LeaderRequest call, Outcome outcome) {
         var response = outcome instanceof Outcome.Success ok ? ok.response().toByteString() : ByteString.EMPTY;
         var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
-        peers.send(new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, error));
+        self.tell(new Respond(new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, error)));
     }
 
     private void serveLocally(MessageLite request, ResponseCallback callback) {

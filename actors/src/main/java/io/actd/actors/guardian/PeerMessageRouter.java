@@ -56,6 +56,10 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.Raft raft -> to.raftNode().tell(new RaftNode.Receive(raft.message()));
             case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
             case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
+            case PeerMessage.LeaderBatch batch -> {
+                batch.requests().forEach(this::onMessage);
+                batch.responses().forEach(this::onMessage);
+            }
             case PeerMessage.Leaving leaving -> {
                 connections.recordShutdown(leaving.from());
 

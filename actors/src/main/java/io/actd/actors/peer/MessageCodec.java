@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -54,10 +55,11 @@ final class MessageCodec {
                         .setComplete(m.complete())
                         .setError(m.failure()));
             case LeaderRequest m -> out.setLeaderRequest(encode(m));
-            case PeerMessage.LeaderResponse m -> {
-                var response =
-                        out.getLeaderResponseBuilder().setId(m.requestId()).setResponse(m.response());
-                if (m.error() != null) response.setError(m.error().number());
+            case PeerMessage.LeaderResponse m -> out.setLeaderResponse(encode(m));
+            case PeerMessage.LeaderBatch m -> {
+                var batch = out.getLeaderBatchBuilder();
+                m.requests().forEach(request -> batch.addRequests(encode(request)));
+                m.responses().forEach(response -> batch.addResponses(encode(response)));
             }
             case PeerMessage.Alive m -> {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
@@ -141,6 +143,11 @@ final class MessageCodec {
         return out;
     }
 
+    private static PeerProto.LeaderResponse.Builder encode(PeerMessage.LeaderResponse m) {
+        var out = PeerProto.LeaderResponse.newBuilder().setId(m.requestId()).setResponse(m.response());
+        return m.error() == null ? out : out.setError(m.error().number());
+    }
+
     private static PeerProto.LeaderRequest.Builder encode(LeaderRequest request) {
         var out = PeerProto.LeaderRequest.newBuilder().setId(request.requestId());
         return switch (request.request()) {
@@ -216,11 +223,15 @@ final class MessageCodec {
             }
             case LEADER_REQUEST ->
                 new LeaderRequest(from, to, in.getLeaderRequest().getId(), decode(in.getLeaderRequest()));
-            case LEADER_RESPONSE -> {
-                var m = in.getLeaderResponse();
-                yield new PeerMessage.LeaderResponse(
-                        from, to, m.getId(), m.getResponse(), m.hasError() ? EtcdError.of(m.getError()) : null);
-            }
+            case LEADER_RESPONSE -> decode(in.getLeaderResponse(), from, to);
+            case LEADER_BATCH ->
+                new PeerMessage.LeaderBatch(
+                        from,
+                        to,
+                        Lists.transform(
+                                in.getLeaderBatch().getRequestsList(),
+                                m -> new LeaderRequest(from, to, m.getId(), decode(m))),
+                        Lists.transform(in.getLeaderBatch().getResponsesList(), m -> decode(m, from, to)));
             case ALIVE -> {
                 var m = in.getAlive();
                 var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
@@ -268,6 +279,11 @@ final class MessageCodec {
         if (in.getPayloadsCount() == 0) throw new IllegalArgumentException("empty proposal");
         var payloads = in.getPayloadsList().stream().map(MessageCodec::payload).toList();
         return new Message.ForwardedProposal(from, to, term, type(in.getConfChange()), payloads);
+    }
+
+    private static PeerMessage.LeaderResponse decode(PeerProto.LeaderResponse in, long from, long to) {
+        var error = in.hasError() ? EtcdError.of(in.getError()) : null;
+        return new PeerMessage.LeaderResponse(from, to, in.getId(), in.getResponse(), error);
     }
 
     private static MessageLite decode(PeerProto.LeaderRequest in) {

@@ -146,6 +146,15 @@ public sealed interface PeerMessage {
             ByteString response,
             @Nullable EtcdError error) implements PeerMessage {}
 
+    /** Several requests and responses, which take only one place in the queue to a peer. */
+    record LeaderBatch(long from, long to, List<LeaderRequest> requests, List<LeaderResponse> responses)
+            implements PeerMessage {
+        public LeaderBatch {
+            requests = List.copyOf(requests);
+            responses = List.copyOf(responses);
+        }
+    }
+
     /** Messages with which members detect and replace a corrupt store. */
     sealed interface CorruptionCheck extends PeerMessage {}
 

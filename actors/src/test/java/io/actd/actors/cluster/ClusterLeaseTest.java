@@ -19,7 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,29 @@ class ClusterLeaseTest {
             cluster.network.drop(message -> message instanceof PeerMessage.LeaderResponse response
                     && response.response().size() > 2000);
             assertEquals(2000, follower.timeToLive(7).getKeys(0).size());
+        }
+    }
+
+    @Test
+    void manyKeepAlivesThroughFollower_travelInBatches() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 600));
+            var sendersOfBatches = ConcurrentHashMap.<Long>newKeySet();
+            cluster.network.drop(message -> {
+                if (message instanceof PeerMessage.LeaderBatch) sendersOfBatches.add(message.from());
+                return false;
+            });
+            TestCluster.await("batches in both directions", () -> {
+                var responses = IntStream.range(0, 1000)
+                        .mapToObj(i -> follower.keepAliveLater(7 + i % 2))
+                        .toList();
+                for (int i = 0; i < responses.size(); i++)
+                    assertEquals(
+                            i % 2 == 0 ? 600 : 0,
+                            ok(LeaseKeepAliveResponse.class, responses.get(i)).getTTL());
+                return sendersOfBatches.size() >= 2;
+            });
         }
     }
 

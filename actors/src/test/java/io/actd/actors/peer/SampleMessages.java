@@ -79,6 +79,11 @@ final class SampleMessages {
                 new LeaderRequest(
                         1, 2, 8, MemberPromoteRequest.newBuilder().setID(5).build()),
                 new LeaderResponse(1, 2, 8, ByteString.copyFromUtf8("a"), null),
+                new PeerMessage.LeaderBatch(
+                        1,
+                        2,
+                        List.of(new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance())),
+                        List.of(new LeaderResponse(1, 2, 9, ByteString.EMPTY, EtcdError.NOT_LEADER))),
                 new LeaderResponse(1, 2, 8, ByteString.EMPTY, EtcdError.LEASE_NOT_FOUND));
     }
 

@@ -41,12 +41,14 @@ public final class MemoryBudgets {
         CALLS(4, 256),
         /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
         OPEN_CALLS(5, 256),
+        /** Keep-alives in progress, beyond the first of each stream. The maximum keeps them within the queues of the lessor. */
+        RENEWALS(1, 3),
         /** Commands that were accepted from clients and have no response yet. */
         PROPOSALS(10, 256),
         /** Outgoing messages to peers that are still in this process. */
         PEERS(5, 128),
         /** Records that are applied but not yet durable in the store. */
-        STORE(8, 64),
+        STORE(7, 64),
         /** Responses to clients that are not yet written to the socket. */
         REPLIES(12, 512),
         /** Events queued for slow watchers. */

@@ -2,19 +2,14 @@ package io.actd.actors.request.lease;
 
 import com.google.protobuf.Message;
 import io.actd.actors.request.Call;
-import io.actd.actors.request.CallBudget;
 import io.actd.actors.request.Procedure;
 import io.actd.actors.request.ResponseBody;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -22,16 +17,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure {
     /** Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15). */
     public static Source<ResponseBody, NotUsed> serve(Source<LeaseKeepAliveRequest, NotUsed> requests, Call call) {
-        var memory = CallBudget.forKeepAlive(call);
-        var last = new AtomicReference<CompletionStage<?>>(CompletableFuture.completedFuture(null));
-        // A pending request keeps the stream in memory, also after the client has cancelled it.
-        call.onClose(() -> Objects.requireNonNull(last.get()).whenComplete((response, failure) -> memory.close()));
-        return requests.mapAsync(1, request -> {
-            EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.growTo(CallBudget.STREAM_BYTES));
-            var response = call.execute(new LeaseKeepAlive(request), Message.class);
-            last.set(response);
-            return response.thenApply(ResponseBody::of);
-        });
+        return requests.via(new KeepAlivePipeline(call));
     }
 
     @Override

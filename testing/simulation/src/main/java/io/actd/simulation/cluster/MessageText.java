@@ -29,6 +29,8 @@ final class MessageText {
                                 104,
                                 request.requestId(),
                                 request.request().getClass().getSimpleName().hashCode());
+                    case PeerMessage.LeaderBatch batch ->
+                        mix(120, batch.requests().size(), batch.responses().size());
                     case PeerMessage.LeaderResponse response -> mix(105, response.requestId(), 0);
                 };
         return mix(message.from(), message.to(), body);
@@ -88,6 +90,9 @@ final class MessageText {
                         "Refused " + rejected.requestIds().size();
                     case PeerMessage.LeaderRequest request ->
                         "LeaderRequest " + request.request().getClass().getSimpleName();
+                    case PeerMessage.LeaderBatch batch ->
+                        "LeaderBatch "
+                                + (batch.requests().size() + batch.responses().size());
                     case PeerMessage.LeaderResponse response -> "LeaderResponse " + response.error();
                 };
     }
