@@ -83,6 +83,14 @@ class MemoryConformanceTest {
     void readsOfOneLargeValue_endNoMember() throws Exception {
         var get = plainGet();
         assertTrue(get.request(fixture).send(server, User.ADMIN).text().length() > Fixture.LARGE_BYTES);
+        // Without the reservation the member would survive too, because its connections would drop the responses.
+        Polling.await("a stalled response is reserved", Exchange.TIMEOUT, POLL_INTERVAL, () -> {
+            try (var call = get.request(fixture).start(server, User.ADMIN, server.channel())) {
+                awaitResponses(List.of(call));
+                return Optional.ofNullable(heldBytes().get(Budget.REPLIES.label()))
+                        .filter(bytes -> bytes >= Fixture.LARGE_BYTES);
+            }
+        });
         flood(List.of(get.request(fixture)), this::awaitResponses);
     }
 
