@@ -6,7 +6,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.PhysicalCompaction;
 import io.actd.persistence.snapshot.StoreDirectories;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
@@ -156,7 +156,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (waitingForFlush.isEmpty()) return;
         long flushed;
         try (var view = state.maintenance().flushedView()) {
-            flushed = ConsistentIndexReader.of(view).index();
+            flushed = ConsistentIndex.read(view).index();
         }
         waitingForFlush.removeIf(after -> {
             if (after.index() > flushed) return false;

@@ -1,5 +1,6 @@
 package io.actd.actors.request;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
@@ -7,16 +8,10 @@ import org.jspecify.annotations.Nullable;
 public interface RequestMetrics {
     /** Kinds of calls as {@code grpc_type} names them. */
     enum RpcType {
-        UNARY("unary"),
-        SERVER_STREAM("server_stream"),
-        CLIENT_STREAM("client_stream"),
-        BIDI_STREAM("bidi_stream");
-
-        private final String label;
-
-        RpcType(String label) {
-            this.label = label;
-        }
+        UNARY,
+        SERVER_STREAM,
+        CLIENT_STREAM,
+        BIDI_STREAM;
 
         static RpcType of(MethodDescriptor method) {
             if (method.isClientStreaming()) return method.isServerStreaming() ? BIDI_STREAM : CLIENT_STREAM;
@@ -25,7 +20,7 @@ public interface RequestMetrics {
 
         /** Returns the value of the {@code grpc_type} label. */
         public String label() {
-            return label;
+            return Ascii.toLowerCase(name());
         }
     }
 

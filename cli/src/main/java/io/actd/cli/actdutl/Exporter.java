@@ -7,7 +7,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.snapshot.BoltSnapshot;
 import io.actd.persistence.state.CommandPayload;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
@@ -54,7 +54,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
 
     private static SnapshotMetadata snapshotMetadata(Backend backend) {
         try (var view = backend.view()) {
-            return ConsistentIndexReader.of(view);
+            return ConsistentIndex.read(view);
         }
     }
 

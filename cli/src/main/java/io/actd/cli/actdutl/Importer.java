@@ -3,7 +3,7 @@ package io.actd.cli.actdutl;
 import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.restore.WalTail;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
@@ -60,7 +60,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
         var index = new long[1];
         try (var store = StoreFile.open(db)) {
             store.file().read("meta", (key, value) -> {
-                if (ConsistentIndexReader.isIndex(Bucket.META, key))
+                if (ConsistentIndex.isIndex(Bucket.META, key))
                     index[0] = ByteBuffer.wrap(value).getLong();
             });
         }

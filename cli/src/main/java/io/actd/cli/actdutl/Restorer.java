@@ -5,7 +5,7 @@ import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.raft.HardState;
@@ -63,7 +63,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
                 store.put(bucket, key, value);
             });
             revision[0] = laterChanges.addTo(snapshot, store, revision[0]);
-            long replayedIndex = ConsistentIndexReader.entry(store.flush()).index(); // 0 if no log was replayed
+            long replayedIndex = ConsistentIndex.read(store.flush()).index(); // 0 if no log was replayed
             if (bumpRevision > 0) {
                 revision[0] += bumpRevision;
                 RevisionRecords.bumpRevision(revision[0], store::put);

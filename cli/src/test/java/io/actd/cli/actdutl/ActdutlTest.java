@@ -9,7 +9,7 @@ import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.wal.Wal;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -150,7 +150,7 @@ class ActdutlTest {
         try (var backend = BackendFactory.NATIVE.open(
                         directory.resolve("new/member/snap/db"), DataDirBuilder.ENVIRONMENT);
                 var view = backend.view()) {
-            assertEquals(log.snapshot(), ConsistentIndexReader.of(view));
+            assertEquals(log.snapshot(), ConsistentIndex.read(view));
         }
     }
 

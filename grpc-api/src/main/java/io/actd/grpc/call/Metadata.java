@@ -5,6 +5,7 @@ import io.actd.grpc.auth.CommonName;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -13,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the metadata of a request, header by header. The first value of a name wins. */
 public final class Metadata {
+    /** The units of {@code grpc-timeout}. */
+    public static final Map<Character, TimeUnit> TIME_UNITS = Map.of(
+            'H', TimeUnit.HOURS,
+            'M', TimeUnit.MINUTES,
+            'S', TimeUnit.SECONDS,
+            'm', TimeUnit.MILLISECONDS,
+            'u', TimeUnit.MICROSECONDS,
+            'n', TimeUnit.NANOSECONDS);
+
     private static final String BEARER = "Bearer ";
 
     /** Clients may send 99999999H, but Pekko's timers accept at most 248 days. */
@@ -103,14 +113,7 @@ public final class Metadata {
             if (digit < 0 || digit > 9) return MALFORMED;
             amount = amount * 10 + digit;
         }
-        return switch (timeout.charAt(digits)) {
-            case 'H' -> TimeUnit.HOURS.toNanos(amount);
-            case 'M' -> TimeUnit.MINUTES.toNanos(amount);
-            case 'S' -> TimeUnit.SECONDS.toNanos(amount);
-            case 'm' -> TimeUnit.MILLISECONDS.toNanos(amount);
-            case 'u' -> TimeUnit.MICROSECONDS.toNanos(amount);
-            case 'n' -> amount;
-            default -> MALFORMED;
-        };
+        var unit = TIME_UNITS.get(timeout.charAt(digits));
+        return unit == null ? MALFORMED : unit.toNanos(amount);
     }
 }

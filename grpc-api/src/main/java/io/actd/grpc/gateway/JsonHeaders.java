@@ -7,8 +7,6 @@ import io.actd.grpc.call.Metadata;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -19,13 +17,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  */
 record JsonHeaders(Caller caller, boolean trailers) {
     private static final String METADATA = "grpc-metadata-";
-    private static final Map<Character, TimeUnit> TIME_UNITS = Map.of(
-            'H', TimeUnit.HOURS,
-            'M', TimeUnit.MINUTES,
-            'S', TimeUnit.SECONDS,
-            'm', TimeUnit.MILLISECONDS,
-            'u', TimeUnit.MICROSECONDS,
-            'n', TimeUnit.NANOSECONDS);
 
     /**
      * Throws {@link RpcException} for a malformed timeout or binary header.
@@ -62,7 +53,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
     private static void addTimeout(String text, Metadata metadata) {
         if (text.isEmpty()) return;
         int digits = text.length() - 1;
-        var unit = TIME_UNITS.get(text.charAt(digits));
+        var unit = Metadata.TIME_UNITS.get(text.charAt(digits));
         try {
             if (unit == null) throw new NumberFormatException();
             long amount = Long.parseLong(text, 0, digits, 10);

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 
 /** Encodes and decodes the keys and values of the small buckets (spec formats.md). */
 public final class RecordCodec {
-    ;
 
     private RecordCodec() {}
 

@@ -6,7 +6,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.StorageEngine;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ public final class StoreBuilder implements AutoCloseable {
 
     /** Adds a record in etcd's format. */
     public void put(Bucket bucket, byte[] key, byte[] value) {
-        if (ConsistentIndexReader.isIndex(bucket, key)) {
+        if (ConsistentIndex.isIndex(bucket, key)) {
             completion.mutations().clear();
             completion.put(bucket, key, value);
             return;
@@ -69,7 +69,7 @@ public final class StoreBuilder implements AutoCloseable {
         var store = flush();
         store.write(completion, true);
         try (var view = store.view()) {
-            return ConsistentIndexReader.of(view);
+            return ConsistentIndex.read(view);
         }
     }
 

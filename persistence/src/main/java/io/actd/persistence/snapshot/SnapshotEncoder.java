@@ -2,7 +2,7 @@ package io.actd.persistence.snapshot;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.state.StateMachine;
 import io.actd.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ public final class SnapshotEncoder implements AutoCloseable {
 
     private SnapshotEncoder(Backend.View view, long clusterId, int chunkBytes) {
         this.view = view;
-        this.metadata = ConsistentIndexReader.of(view);
+        this.metadata = ConsistentIndex.read(view);
         this.chunkBytes = chunkBytes;
         fragments.add(new SnapshotHeader(clusterId, metadata).encode());
     }

@@ -4,7 +4,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
 
@@ -43,7 +43,7 @@ public final class SnapshotRestorer implements AutoCloseable {
 
         @Override
         public void onRecord(Bucket bucket, byte[] key, byte[] value) {
-            if (ConsistentIndexReader.isIndex(bucket, key)) {
+            if (ConsistentIndex.isIndex(bucket, key)) {
                 completion.put(bucket, key, value);
                 return;
             }

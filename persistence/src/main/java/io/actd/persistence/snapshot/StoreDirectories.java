@@ -3,7 +3,7 @@ package io.actd.persistence.snapshot;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class StoreDirectories {
 
     /** Returns whether the WAL can continue from the last entry applied to the store. */
     private static boolean matchesWal(OpenStore store, WalRecovery wal) {
-        var applied = ConsistentIndexReader.entry(store.backend());
+        var applied = ConsistentIndex.read(store.backend());
         boolean complete = applied.index() > 0 || store.name().equals(INITIAL_NAME);
         return complete
                 && applied.index() >= wal.snapshot().index()

@@ -3,7 +3,7 @@ package io.actd.persistence.snapshot;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.raft.Membership;
 import io.actd.raft.SnapshotMetadata;
@@ -74,6 +74,6 @@ final class SampleStores {
     }
 
     static boolean isComplete(Backend backend) {
-        return ConsistentIndexReader.entry(backend).index() > 0;
+        return ConsistentIndex.read(backend).index() > 0;
     }
 }

@@ -12,7 +12,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.wal.Wal;
@@ -114,7 +114,7 @@ class StoreDirectoriesTest {
         try (var wal = Wal.open(environment, WAL, OPTIONS)) {
             var log = wal.recovered();
             var store = stores.openFor(log);
-            long applied = ConsistentIndexReader.entry(store.backend()).index();
+            long applied = ConsistentIndex.read(store.backend()).index();
             if (log.snapshot().index() == 100) {
                 assertEquals(SampleStores.records(leader), SampleStores.records(store.backend()));
                 assertEquals(100, log.lastIndex());
@@ -176,7 +176,7 @@ class StoreDirectoriesTest {
         }
         try (var wal = Wal.open(environment, WAL, OPTIONS);
                 var backend = realStores.openFor(wal.recovered()).backend()) {
-            assertEquals(40, ConsistentIndexReader.entry(backend).index());
+            assertEquals(40, ConsistentIndex.read(backend).index());
         }
         assertEquals(List.of("db"), real.disk().list(directory));
     }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.operation.DelegatingOperation;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
@@ -81,31 +83,21 @@ public interface QueueChange extends Procedure {
     }
 
     /** Any caller that knows the key and may write it can unlock it (spec LK-9). */
-    record Unlock(UnlockRequest request) implements QueueChange {
-
+    record Unlock(UnlockRequest request) implements Procedure, DelegatingOperation {
         @Override
         public Policy policy() {
             return deletesKey();
         }
 
         @Override
-        public void validate(RequestLimits limits) {
-            delete().validate(limits);
-        }
-
-        @Override
-        public void authorize(Permissions caller, State state) {
-            delete().authorize(caller, state);
-        }
-
-        @Override
         public CompletionStage<UnlockResponse> execute(Call call) {
-            return call.execute(delete(), DeleteRangeResponse.class).thenApply(deleted -> UnlockResponse.newBuilder()
+            return call.execute(delegate(), DeleteRangeResponse.class).thenApply(deleted -> UnlockResponse.newBuilder()
                     .setHeader(deleted.getHeader())
                     .build());
         }
 
-        private DeleteRange delete() {
+        @Override
+        public Operation delegate() {
             return new DeleteRange(WaitQueues.delete(request.getKey()).getRequestDeleteRange());
         }
     }
@@ -177,7 +169,7 @@ public interface QueueChange extends Procedure {
     }
 
     /** Deletes the leader's key (spec EL-7). */
-    record Resign(ResignRequest request) implements QueueChange {
+    record Resign(ResignRequest request) implements Procedure, DelegatingOperation {
 
         @Override
         public Policy policy() {
@@ -190,18 +182,14 @@ public interface QueueChange extends Procedure {
         }
 
         @Override
-        public void authorize(Permissions caller, State state) {
-            delete().authorize(caller, state);
-        }
-
-        @Override
         public CompletionStage<ResignResponse> execute(Call call) {
-            return call.execute(delete(), TxnResponse.class).thenApply(deleted -> ResignResponse.newBuilder()
+            return call.execute(delegate(), TxnResponse.class).thenApply(deleted -> ResignResponse.newBuilder()
                     .setHeader(deleted.getHeader())
                     .build());
         }
 
-        private Txn delete() {
+        @Override
+        public Operation delegate() {
             return WaitQueues.deleteIfCreatedAt(
                     request.getLeader().getRev(), request.getLeader().getKey());
         }

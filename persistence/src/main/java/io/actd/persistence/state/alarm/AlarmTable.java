@@ -104,11 +104,7 @@ public final class AlarmTable {
     private List<AlarmMember> ofType(int type) {
         var all = active;
         if (type == AlarmType.NONE_VALUE) return all;
-        var some = new ArrayList<AlarmMember>();
-        for (AlarmMember alarm : all) {
-            if (alarm.getAlarmValue() == type) some.add(alarm);
-        }
-        return some;
+        return all.stream().filter(alarm -> alarm.getAlarmValue() == type).toList();
     }
 
     private void replace(List<AlarmMember> alarms) {

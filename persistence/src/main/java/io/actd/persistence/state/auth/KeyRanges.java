@@ -14,16 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyRanges {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
-    private static final class Interval {
-        private final byte[] start;
-        private final byte @Nullable [] end;
-
-        /** {@code end} is exclusive, and null for no upper bound. */
-        Interval(byte[] start, byte @Nullable [] end) {
-            this.start = start;
-            this.end = end;
-        }
-    }
+    /** {@code end} is exclusive, and null for no upper bound. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Interval(byte[] start, byte @Nullable [] end) {}
 
     private final Interval[] intervals;
 

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,7 +58,6 @@ class MutantsTest {
     /** Some mutated histories are still correct: then the search finds an order, and the checker must accept them, too. */
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void mutatedWindow_isCaught(Mutation mutation) {
         int mutants = 0;
         for (long seed = 0; seed < MUTATED_WINDOWS; seed++) {
@@ -83,7 +81,6 @@ class MutantsTest {
     /** False responses that no order explains, even without revisions. Each is in one window of many. */
     @ParameterizedTest
     @EnumSource(names = {"CHANGE_READ_RESPONSE", "REPORT_WRONG_BRANCH"})
-    @Tag("slow")
     void mutatedLongHistory_failsWindowedSearch(Mutation mutation) {
         int mutants = 0;
         for (long seed = 0; seed < SEARCHES; seed++) {
