@@ -2,7 +2,7 @@ package io.actd.actors.request;
 
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.auth.AuthState;
-import io.actd.persistence.state.auth.UserDigest;
+import io.actd.persistence.state.auth.AuthState.UserDigest;
 import org.jspecify.annotations.Nullable;
 
 /**

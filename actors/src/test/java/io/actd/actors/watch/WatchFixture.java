@@ -129,8 +129,7 @@ final class WatchFixture implements AutoCloseable {
         changes.accept(txn);
         var events = List.copyOf(txn.events());
         long revision = txn.commit();
-        if (txn.hasChanges())
-            unpublished.add(events.isEmpty() ? RevisionEvents.omitted(revision) : new RevisionEvents(revision, events));
+        if (txn.hasChanges()) unpublished.add(new RevisionEvents(revision, events));
         if (publishing) publish();
         return revision;
     }
@@ -140,7 +139,7 @@ final class WatchFixture implements AutoCloseable {
         var txn = store.write();
         changes.accept(txn);
         long revision = txn.commit();
-        unpublished.add(RevisionEvents.omitted(revision));
+        unpublished.add(new RevisionEvents(revision, List.of()));
         if (publishing) publish();
         return revision;
     }

@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.actd.actors.request.JwtClaims;
 import io.actd.actors.request.TokenProvider;
 import io.actd.persistence.operation.AuthInfo;
-import io.actd.persistence.state.auth.UserDigest;
+import io.actd.persistence.state.auth.AuthState.UserDigest;
 import io.jsonwebtoken.Claims;
 import io.jsonwebtoken.JwtException;
 import io.jsonwebtoken.JwtParser;

@@ -67,17 +67,12 @@ record JsonHeaders(Caller caller, boolean trailers) {
         try {
             Base64.getDecoder().decode(value);
         } catch (IllegalArgumentException e) {
-            int at = 0;
-            while (at < value.length() && isBase64(value.charAt(at))) at++;
+            int at = value.split("[^A-Za-z0-9+/]", 2)[0].length();
             var displayed = Arrays.stream(name.split("-"))
                     .map(word -> word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1))
                     .collect(Collectors.joining("-"));
             throw invalid("invalid binary header " + displayed + ": illegal base64 data at input byte " + at);
         }
-    }
-
-    private static boolean isBase64(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '+' || c == '/';
     }
 
     private static RpcException invalid(String text) {

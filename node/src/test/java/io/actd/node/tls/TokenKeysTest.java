@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.actors.request.JwtClaims;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.persistence.operation.AuthInfo;
-import io.actd.persistence.state.auth.UserDigest;
+import io.actd.persistence.state.auth.AuthState.UserDigest;
 import io.actd.protocol.TlsException;
 import io.actd.testkit.TestCa;
 import java.nio.file.Files;

@@ -8,18 +8,13 @@ import org.jspecify.annotations.Nullable;
  * The changes of one revision.
  *
  * @param revision main revision
- * @param events in order of sub revision, without {@code prev_kv}; empty if they are {@link #omitted}
+ * @param events in order of sub revision, without {@code prev_kv}; empty if they are {@link #isOmitted omitted}
  */
 public record RevisionEvents(long revision, List<Event> events) {
     /** Estimate of the heap that a decoded event takes in addition to its encoded size. */
     public static final int EVENT_OVERHEAD_BYTES = 200;
 
-    /** A revision with too many changes to keep in memory. They have to be read from the store's history. */
-    public static RevisionEvents omitted(long revision) {
-        return new RevisionEvents(revision, List.of());
-    }
-
-    /** Returns whether the events were omitted. Every revision has at least one. */
+    /** Returns whether there were too many changes to keep in memory. They have to be read from the store's history. */
     public boolean isOmitted() {
         return events.isEmpty();
     }

@@ -55,11 +55,6 @@ public final class StateMachine implements AutoCloseable {
     public record Options(long quotaBytes, long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
         /** No quota, leases of at least two seconds, one learner, and the version of this build. */
         public static final Options DEFAULTS = new Options(0, 2, 1, ServerVersion.CURRENT);
-
-        /** Returns a copy with this space quota, or none for 0. */
-        public Options withQuotaBytes(long bytes) {
-            return new Options(bytes, minLeaseTtlSeconds, maxLearners, version);
-        }
     }
 
     private final Environment environment;

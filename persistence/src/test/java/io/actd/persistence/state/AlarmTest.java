@@ -194,7 +194,7 @@ class AlarmTest {
 
     @Test
     void quota_countsPutsAndGrants() { // spec MT-5, MT-6, L-19
-        try (var small = new StateMachineFixture(StateMachine.Options.DEFAULTS.withQuotaBytes(500))) {
+        try (var small = new StateMachineFixture(new StateMachine.Options(500, 2, 1, ServerVersion.CURRENT))) {
             var state = small.state();
             assertNull(quotaError(state, command().setPut(put("k", "v")).build()));
             var big = put("k", "v".repeat(243));

@@ -56,7 +56,10 @@ public final class AlarmTable {
 
     /** Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}. */
     public List<AlarmMember> active(AlarmType type) {
-        return type == AlarmType.UNRECOGNIZED ? List.of() : ofType(type.getNumber());
+        if (type == AlarmType.NONE) return active;
+        return active.stream()
+                .filter(alarm -> type != AlarmType.UNRECOGNIZED && alarm.getAlarm() == type)
+                .toList();
     }
 
     /** Returns whether {@link #active} would return any alarm. */
@@ -99,12 +102,6 @@ public final class AlarmTable {
         automatic.remove(alarm);
         replace(fewer);
         return List.of(alarm);
-    }
-
-    private List<AlarmMember> ofType(int type) {
-        var all = active;
-        if (type == AlarmType.NONE_VALUE) return all;
-        return all.stream().filter(alarm -> alarm.getAlarmValue() == type).toList();
     }
 
     private void replace(List<AlarmMember> alarms) {

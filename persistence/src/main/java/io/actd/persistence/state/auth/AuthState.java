@@ -75,6 +75,14 @@ public final class AuthState {
         }
     }
 
+    /**
+     * Hashes that show whether a user has changed. They depend only on replicated state, so all members compute the same ones.
+     *
+     * @param password changes with the password hash. It covers the secret salt, so it is of no use for guessing
+     * @param permissions covers the user's roles and their permissions
+     */
+    public record UserDigest(String password, String permissions) {}
+
     private final boolean enabled;
     private final long revision;
     // Persistent maps: a change copies one path of the tree.

@@ -1,5 +1,6 @@
 package io.actd.persistence.state.cluster;
 
+import com.google.common.collect.Iterables;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
@@ -86,10 +87,7 @@ public final class ClusterTable {
 
     /** Returns the member with this id, or null if there is none. */
     public @Nullable Member find(long memberId) {
-        for (Member member : members) {
-            if (member.getID() == memberId) return member;
-        }
-        return null;
+        return Iterables.find(members, member -> member.getID() == memberId, null);
     }
 
     /** Returns whether this id belonged to a removed member, and so can never be used again. */

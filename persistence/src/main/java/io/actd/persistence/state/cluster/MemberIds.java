@@ -1,10 +1,11 @@
 package io.actd.persistence.state.cluster;
 
+import io.actd.persistence.backend.RecordCodec;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
+import java.util.stream.Collectors;
 
 /** Computes the unsigned ids of members and clusters, identically on every member (spec OP-38, H-4, H-5). */
 public final class MemberIds {
@@ -12,12 +13,12 @@ public final class MemberIds {
 
     /** Returns the id of an initial member, from its peer URLs and the cluster token. */
     public static long initial(Collection<String> peerUrls, String token) {
-        return sha1Prefix((joined(peerUrls) + token).getBytes(StandardCharsets.UTF_8));
+        return sha1Prefix(RecordCodec.utf8(peerUrls.stream().sorted().collect(Collectors.joining("", "", token))));
     }
 
     /** Returns the id of a member that is added at run time, from its peer URLs and the time. */
     public static long added(Collection<String> peerUrls, long epochSeconds) {
-        return sha1Prefix((joined(peerUrls) + epochSeconds).getBytes(StandardCharsets.UTF_8));
+        return initial(peerUrls, Long.toString(epochSeconds));
     }
 
     /** Returns the id of a new cluster, from the ids of its members. */
@@ -30,12 +31,6 @@ public final class MemberIds {
     /** Formats an id as in logs and etcdctl (spec H-8). */
     public static String hex(long id) {
         return Long.toHexString(id);
-    }
-
-    private static String joined(Collection<String> peerUrls) {
-        var text = new StringBuilder();
-        peerUrls.stream().sorted().forEach(text::append);
-        return text.toString();
     }
 
     /** Returns the first eight bytes of the SHA-1, big-endian. */

@@ -1,5 +1,6 @@
 package io.actd.persistence.state.kv;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.Compare;
@@ -10,10 +11,7 @@ final class CompareEvaluator {
     private CompareEvaluator() {}
 
     static boolean allHold(TxnReadView view, Iterable<Compare> compares) {
-        for (Compare compare : compares) {
-            if (!holds(view, compare)) return false;
-        }
-        return true; // an empty list too (spec TX-7)
+        return Iterables.all(compares, compare -> holds(view, compare)); // an empty list too (spec TX-7)
     }
 
     private static boolean holds(TxnReadView view, Compare compare) {

@@ -1,5 +1,6 @@
 package io.actd.persistence.state.kv;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.api.RequestOp;
@@ -78,10 +79,6 @@ final class TxnOverlaps {
     }
 
     private boolean isDeleted(ByteString key) {
-        if (deletedKeys.contains(key)) return true;
-        for (KeyRange range : deletedRanges) {
-            if (range.contains(key)) return true;
-        }
-        return false;
+        return deletedKeys.contains(key) || Iterables.any(deletedRanges, range -> range.contains(key));
     }
 }
