@@ -278,13 +278,13 @@ class AdmissionConformanceTest {
         server.start(Map.of("quota-backend-bytes", "" + quota)).logIn();
         var all = Case.representatives(fixture);
         var puts = all.stream()
-                .filter(each -> each.operation().request().getSerializedSize() > valueBytes && !each.grantsSession())
+                .filter(each -> each.operation().request().getSerializedSize() > valueBytes)
                 .toList();
         var undos =
                 all.stream().filter(each -> each.operation() instanceof Undo).toList();
         var writes = Stream.concat(puts.stream(), undos.stream()).toList();
         var leased = puts.stream()
-                .filter(each -> each.transport() != Transport.PLAIN)
+                .filter(each -> each.transport() != Transport.PLAIN && !each.grantsSession())
                 .toList();
 
         checkRejected(writes, User.STRANGER, Map.of(), EtcdError.PERMISSION_DENIED);

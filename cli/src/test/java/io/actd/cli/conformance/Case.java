@@ -129,7 +129,7 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
         return policy().idempotence() == Idempotence.READ_ONLY;
     }
 
-    /** As in etcd, a lock or an election without a lease is first granted one, which is left to expire if the call fails. */
+    /** As in etcd, a lock or an election without a lease is first granted one. */
     boolean grantsSession() {
         return policy().audit() == AuditKind.LOCK && variant.varies("lease");
     }
