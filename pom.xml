@@ -73,7 +73,6 @@
     <maven.source.skip>true</maven.source.skip>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
-    <aot.tools.skip>${aot.skip}</aot.tools.skip>
     <!-- Tests with this tag are left to testing/soak. Maven runs those tagged slow, which ./check runs only on request. -->
     <excluded.tags>soak</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->

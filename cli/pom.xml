@@ -81,7 +81,7 @@
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${aot.tools.skip}</skip>
+              <skip>${aot.skip}</skip>
               <executable>sh</executable>
               <arguments><argument>${project.basedir}/src/main/scripts/train.sh</argument><argument>${dist}</argument></arguments>
             </configuration>

@@ -18,10 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Member names and the loss of quorum. The name {@code db} is also a hexadecimal number. */
+@Tag("slow")
 class TwoMembersTest {
     private Map<String, String> peerUrls;
     private Actd m1;

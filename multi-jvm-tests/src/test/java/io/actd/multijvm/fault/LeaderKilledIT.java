@@ -5,6 +5,7 @@ import io.actd.multijvm.cluster.DowntimeLimit;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -16,6 +17,7 @@ class LeaderKilledIT {
 
     // track record D1, R2, R3, L6
     @Test
+    @Tag("slow")
     void leaderKilledUnderLoad_isReplacedAndRejoins() {
         Load load = cluster.start(3).load().probe();
         DowntimeLimit limit = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2));
@@ -26,5 +28,13 @@ class LeaderKilledIT {
             load.awaitWrites(200);
         }
         limit.check();
+    }
+
+    @Test
+    void leaderKilledOnce_losesNoWrite() {
+        Load load = cluster.start(3).load();
+        load.awaitWrites(500);
+        cluster.leader().kill();
+        load.awaitWrites(300);
     }
 }

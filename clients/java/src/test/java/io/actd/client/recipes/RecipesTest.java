@@ -112,6 +112,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionExpires_everyRecipeFencesOldHolder() throws Exception {
         var ttl = Duration.ofSeconds(7);
         var queue = new DistributedQueue(store, session, "away-queue");

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * history really is wrong is proven without the checker: by a search that finds no order, or by a simple scan for the
  * violated invariant.
  */
+@Tag("slow")
 class MutantsTest {
     private static final int WINDOWS = Integer.getInteger("actd.windows", 1_000);
     private static final int MUTATED_WINDOWS = WINDOWS / 8;
