@@ -278,7 +278,7 @@ final class BackupRecorder {
         if (entries == null) saveLeases(client, response);
         else if (response.getEventsCount() > 0) {
             long revision = response.getEventsList().getLast().getKv().getModRevision();
-            while (!entries.covers(revision)) entries.fetch(client, this::append);
+            entries.fetchThrough(revision, client, this::append);
         }
         try {
             revisions.add(response, (event, sub) -> {});

@@ -16,6 +16,7 @@ final class LogFetcher {
     private static final long MIN_INTERVAL_NANOS = 20_000_000;
 
     private ReadLogResponse last;
+    private long coveredRevision;
     private long dueNanos = System.nanoTime();
 
     /** Continues after this page. */
@@ -47,9 +48,15 @@ final class LogFetcher {
                 .build();
     }
 
-    /** Returns whether the entry that wrote this revision has been fetched. */
-    boolean covers(long revision) {
-        return revision <= last.getAppliedRevision();
+    /** Fetches the entry that wrote this revision, unless it has it. It ends even if writes arrive faster than pages. */
+    void fetchThrough(long revision, RpcClient client, BackupJobs.RecordSink records)
+            throws IOException, HistoryGapException {
+        while (revision > Math.max(last.getAppliedRevision(), coveredRevision)) {
+            fetch(client, records);
+            var end = last.getAppliedRevision() > 0 ? last : read(client, 0);
+            while (AppliedLog.lastIndex(last) < AppliedLog.lastIndex(end)) fetch(client, records);
+            coveredRevision = end.getAppliedRevision();
+        }
     }
 
     /** Fetches one page, and returns whether it had entries, in which case it was appended. */

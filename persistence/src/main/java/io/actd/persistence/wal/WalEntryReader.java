@@ -51,7 +51,9 @@ public final class WalEntryReader {
     public Result read(long from, long to, int maxBytes) throws IOException {
         var extent = wal.extent();
         var position = positions.remove(from - 1);
-        if (position == null) position = startOf(extent, from - 1);
+        if (position == null
+                || position.segment() < extent.segments().getFirst().name().sequence())
+            position = startOf(extent, from - 1);
         if (position == null) return Result.EMPTY;
         var scan = new Scan(from, to, maxBytes);
         var crc = new Crc32c();
