@@ -268,7 +268,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     /** Called on any thread. */
     private void onLocalOutcome(PendingRequest call, Outcome outcome) {
         var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
-        if (error != null && leadershipMoved(error) && !call.forward.isPromotion()) self.tell(new Retry(call));
+        if (error != null && isRetried(call, error) && !call.forward.isPromotion()) self.tell(new Retry(call));
         else call.forward.reply().complete(error == EtcdError.TIMEOUT ? timeoutError() : outcome);
     }
 
@@ -298,7 +298,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
             if (call.forward.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
                 listings.addCommittedKeys(lease, call.forward.reply());
             else call.forward.reply().complete(Outcome.success(response));
-        } else if (leadershipMoved(leaderResponse.error())) {
+        } else if (isRetried(call, leaderResponse.error())) {
             if (leaderResponse.from() != call.sentTo)
                 return; // stale: the request has since been sent to another leader
             call.sentTo = 0; // resent at the next tick, or once another leader is known
@@ -308,9 +308,11 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         }
     }
 
-    private static boolean leadershipMoved(EtcdError error) {
+    /** True if the leadership has moved. A keep-alive also waits for a busy leader, because an error would end its stream. */
+    private static boolean isRetried(PendingRequest call, EtcdError error) {
         return switch (error) {
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;
+            case TOO_MANY_REQUESTS -> call.forward.request() instanceof LeaseKeepAliveRequest;
             default -> false;
         };
     }

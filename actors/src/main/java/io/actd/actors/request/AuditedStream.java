@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pairs the requests of one stream with their responses for the audit log. A request is paired with the next response;
- * a watch create request with the next response that has {@code created} set. Requests that are still pending when the
- * stream closes get the status of the stream.
+ * a watch create request with the next response that has {@code created} set. When the stream closes, the first pending request gets its status;
+ * later ones, which may have taken effect, count as cancelled.
  */
 final class AuditedStream implements Auditor.Entry {
     private static final int SMALL_BYTES = 512;
@@ -58,7 +58,9 @@ final class AuditedStream implements Auditor.Entry {
     @Override
     public void complete(GrpcStatus status, @Nullable Message none) {
         memory.close();
-        for (var request = pending.poll(); request != null; request = pending.poll())
+        for (var request = pending.poll(); request != null; request = pending.poll()) {
             request.entry().complete(status, null);
+            status = GrpcStatus.CONTEXT_CANCELED;
+        }
     }
 }

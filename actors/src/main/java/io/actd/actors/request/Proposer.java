@@ -129,20 +129,27 @@ final class Proposer {
          * until it has applied the end of the alarm.
          */
         CompletableFuture<ResponseBody> admit() {
-            if (member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE)
-                return entry.getClientRequestId().isEmpty() ? noSpace() : unlessRetry(this::noSpace);
+            if (isBlocked())
+                return entry.getClientRequestId().isEmpty()
+                        ? noSpace()
+                        : unlessRetry(() -> isBlocked() ? noSpace() : admit());
             try {
                 cost = command.cost(call.state());
             } catch (RequestException e) {
-                // A retry may conflict with its own first attempt, so the applier must judge it. Only a future revision
-                // could
-                // let it succeed there, without its cost.
+                // A retry may conflict with its own first attempt, so the applier must judge it.
+                // Only a future revision could let it succeed there, without its cost.
                 if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
             }
             EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
-            if (exceedsHeap(cost) || member.state().exceedsQuota(cost.spaceBytes()))
-                return unlessRetry(this::rejectForSpace);
-            return submit();
+            return fits() ? submit() : unlessRetry(() -> fits() ? submit() : rejectForSpace());
+        }
+
+        private boolean isBlocked() {
+            return member.state().alarms().check(call.policy.blockedBy()) == EtcdError.NO_SPACE;
+        }
+
+        private boolean fits() {
+            return !exceedsHeap(cost) && !member.state().exceedsQuota(cost.spaceBytes());
         }
 
         /** A retry of an applied command needs nothing. Catches up first, so that no rejection is based on a stale state. */

@@ -187,8 +187,7 @@ public final class RequestProcessor {
             return after(
                     authorize(call),
                     () -> after(awaitFeature(call.feature(), VERSION_POLLS), () -> {
-                        // The proposer does the rest for a command, because neither alarms nor costs apply to its
-                        // retry.
+                        // The proposer does the rest, because a command's retry ignores alarms and costs.
                         if (call.operation instanceof Command) return execute.get();
                         RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
                         return schedule(call, call.operation.cost(call.state()).work(), execute);
@@ -211,8 +210,7 @@ public final class RequestProcessor {
         var opened = process(
                         call, () -> CompletableFuture.completedFuture(((StreamOperation) call.operation).open(call)))
                 .handle((responses, failure) -> {
-                    // Not earlier, because a cancelled stream still waits for its read index. An endless one has its
-                    // own budget.
+                    // A cancelled stream has still waited for its read index. An endless one has its own budget.
                     if (((StreamOperation) call.operation).isEndless()) call.requestMemory.close();
                     else call.onClose(call.requestMemory::close);
                     return failure == null ? responses : Source.<ResponseBody>failed(clientError(call, failure));

@@ -1,6 +1,5 @@
 package io.actd.node.config;
 
-import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.node.flag.CommandLine;

@@ -41,7 +41,7 @@ public final class MemoryBudgets {
         CALLS(4, 256),
         /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
         OPEN_CALLS(5, 256),
-        /** Keep-alives in progress, beyond the first of each stream. The maximum keeps them within the queues of the lessor. */
+        /** Keep-alives in progress, beyond the first of each stream. */
         RENEWALS(1, 3),
         /** Commands that were accepted from clients and have no response yet. */
         PROPOSALS(10, 256),

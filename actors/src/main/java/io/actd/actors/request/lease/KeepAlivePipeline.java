@@ -33,9 +33,6 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
     /** The heap of a renewal, from its request until its response is pulled. */
     private static final long RENEWAL_BYTES = 768;
 
-    /** Until the cluster batches them, renewals take one place each in the queue to the leader, and must leave room for Raft. */
-    private static final int MAX_UNBATCHED = 16;
-
     private final Inlet<LeaseKeepAliveRequest> in = Inlet.create("KeepAlivePipeline.in");
     private final Outlet<ResponseBody> out = Outlet.create("KeepAlivePipeline.out");
     private final FlowShape<LeaseKeepAliveRequest, ResponseBody> shape = FlowShape.of(in, out);
@@ -107,9 +104,9 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
                 }
             }
             // Reserves for the next request too, because the first one is covered by the stream.
+            // Until the cluster batches them, more renewals would crowd Raft out of the queue to the leader.
             boolean hasRoom = renewalMemory.tryResize(pending.size() * RENEWAL_BYTES)
-                    && (pending.size() < MAX_UNBATCHED
-                            || call.member().state().members().allows(Feature.BATCHED_FORWARDING));
+                    && (pending.isEmpty() || call.member().state().members().allows(Feature.BATCHED_FORWARDING));
             if (isClosed(in) && pending.isEmpty()) completeStage();
             else if (hasRoom && !isClosed(in) && !hasBeenPulled(in)) pull(in);
         }

@@ -48,7 +48,7 @@ public record Undo(UndoRequest request) implements Command {
         caller.requireRead(range);
     }
 
-    /** Rejects an undo that cannot succeed, which spares all members the work. */
+    /** Rejects an undo that cannot succeed, which keeps it out of the log unless it has a request ID. */
     @Override
     public Cost cost(State state) {
         var extent = new UndoPlan(request, state).check();
