@@ -55,13 +55,6 @@ public record GrpcStatus(int code, String message) {
         return new GrpcStatus(error.code(), error.text());
     }
 
-    /** Returns grpc-go's status for a message whose length does not fit a signed int. */
-    public static GrpcStatus tooLarge(long bytes) {
-        return new GrpcStatus(
-                RESOURCE_EXHAUSTED,
-                "grpc: trying to send message larger than max (" + bytes + " vs. " + Integer.MAX_VALUE + ")");
-    }
-
     /** Returns a status with code 12. */
     public static GrpcStatus unimplemented(String message) {
         return new GrpcStatus(UNIMPLEMENTED, message);

@@ -2,7 +2,6 @@ package io.actd.actors.request;
 
 import static io.actd.actors.request.Stages.DONE;
 import static io.actd.actors.request.Stages.after;
-import static io.actd.actors.request.Stages.attempt;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
@@ -181,18 +180,19 @@ public final class RequestProcessor {
 
     /** The steps of every operation, in order. */
     private <T> CompletableFuture<T> process(Call call, Supplier<CompletableFuture<T>> execute) {
-        return attempt(() -> {
+        try {
             EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt() && call.policy.priority() != Priority.STATUS);
             call.operation.validate(call.root == call ? settings.limits() : NO_LIMITS);
-            return after(
-                    authorize(call),
-                    () -> after(awaitFeature(call.feature(), VERSION_POLLS), () -> {
-                        // The proposer does the rest, because a command's retry ignores alarms and costs.
-                        if (call.operation instanceof Command) return execute.get();
-                        RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
-                        return schedule(call, call.operation.cost(call.state()).work(), execute);
-                    }));
-        });
+            var ready = after(authorize(call), () -> awaitFeature(call.feature(), VERSION_POLLS));
+            // The proposer does the rest, because a command's retry ignores alarms and costs.
+            if (call.operation instanceof Command) return after(ready, execute);
+            return after(ready, () -> {
+                RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
+                return schedule(call, call.operation.cost(call.state()).work(), execute);
+            });
+        } catch (RuntimeException | StackOverflowError e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     CompletableFuture<ResponseBody> process(Call call) {
@@ -207,11 +207,11 @@ public final class RequestProcessor {
 
     private Source<ResponseBody, NotUsed> open(Call call) {
         if (!reserveRequest(call)) return Source.failed(new RpcException(EtcdError.TOO_MANY_REQUESTS));
-        var opened = process(
-                        call, () -> CompletableFuture.completedFuture(((StreamOperation) call.operation).open(call)))
+        var stream = (StreamOperation) call.operation;
+        var opened = process(call, () -> CompletableFuture.completedFuture(stream.open(call)))
                 .handle((responses, failure) -> {
                     // A cancelled stream has still waited for its read index. An endless one has its own budget.
-                    if (((StreamOperation) call.operation).isEndless()) call.requestMemory.close();
+                    if (stream.isEndless()) call.requestMemory.close();
                     else call.onClose(call.requestMemory::close);
                     return failure == null ? responses : Source.<ResponseBody>failed(clientError(call, failure));
                 });

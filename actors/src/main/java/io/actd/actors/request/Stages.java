@@ -16,15 +16,6 @@ final class Stages {
         return step == DONE ? next.get() : step.thenCompose(done -> next.get());
     }
 
-    /** Returns a future that also fails if the step throws. */
-    static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
-        try {
-            return step.get();
-        } catch (RuntimeException | StackOverflowError e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
     /** Runs the step on an executor. */
     static <T> CompletableFuture<T> on(Executor executor, Supplier<CompletableFuture<T>> step) {
         return DONE.thenComposeAsync(done -> step.get(), executor);

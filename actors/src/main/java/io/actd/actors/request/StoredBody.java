@@ -28,7 +28,10 @@ record StoredBody(
     static ResponseBody of(ResponseReader reader, Call call) {
         try {
             long size = reader.prepare();
-            if (size > Integer.MAX_VALUE) throw new RpcException(GrpcStatus.tooLarge(size));
+            if (size > Integer.MAX_VALUE) {
+                var text = "grpc: trying to send message larger than max (" + size + " vs. " + Integer.MAX_VALUE + ")";
+                throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
+            }
             return new StoredBody(
                     reader,
                     (int) size,

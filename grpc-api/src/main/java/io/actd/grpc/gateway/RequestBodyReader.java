@@ -46,15 +46,12 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration requestTim
         return new BodyReader(maxJsonBytes(), tooLarge, memory, requestTimeout, materializer).read(request, caller);
     }
 
-    private static RpcException tooLarge(String text) {
-        return new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
-    }
-
     <Q extends Message> Q message(ByteString json, Parser<Q> parser) {
         var message = JsonReader.read(json.toArrayUnsafe(), parser);
         int bytes = message.getSerializedSize();
         if (bytes > maxBytes) {
-            throw tooLarge("grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")");
+            var text = "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")";
+            throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
         }
         return message;
     }

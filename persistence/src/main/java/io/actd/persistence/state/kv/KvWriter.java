@@ -40,7 +40,7 @@ final class KvWriter {
     private final State state;
     private final PutOptions options;
     private final LeaseTable leases;
-    private final WriteTxn txn;
+    final WriteTxn txn;
     private final DeferredResponse.Builder reads = new DeferredResponse.Builder();
 
     KvWriter(State state, PutOptions options) {
@@ -117,10 +117,6 @@ final class KvWriter {
     /** An inner header has only the revision: the initial one, or the next once anything was changed (spec R-8). */
     private static ResponseHeader header(ReadRevision position) {
         return ResponseHeader.newBuilder().setRevision(position.main()).build();
-    }
-
-    void countRanges(int count) {
-        txn.countRanges(count);
     }
 
     /** @param withHeader returns the response, given its header */

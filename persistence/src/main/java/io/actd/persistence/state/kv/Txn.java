@@ -119,7 +119,7 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
         KvChecks.check(state, before, path.leaves(), options);
         return () -> {
             var writer = new KvWriter(state, options);
-            writer.countRanges(before.reads());
+            writer.txn.countRanges(before.reads());
             return writer.commit(path.execute(writer::execute)::setHeader);
         };
     }
