@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 final class FaultInjectingMember implements MemberApi {
     private final MemberApi member;
     private volatile boolean leaderless;
-    private volatile boolean congested;
 
     /** If set, receives the actions that complete keep-alives. */
     volatile @Nullable Collection<Runnable> heldKeepAlives;
+    /** If set, receives the actions that pass proposals on. */
+    volatile @Nullable Collection<Runnable> heldProposals;
 
     private volatile long memberId;
     private final AtomicReference<@Nullable CommandPayload> missing = new AtomicReference<>();
@@ -66,10 +67,6 @@ final class FaultInjectingMember implements MemberApi {
         leaderChanges.set(true);
     }
 
-    void setCongested(boolean now) {
-        congested = now;
-    }
-
     void loseLeader(boolean lost) {
         leaderless = lost;
     }
@@ -81,11 +78,6 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public boolean isCongested() {
-        return congested || member.isCongested();
-    }
-
-    @Override
     public long nextRequestId() {
         return member.nextRequestId();
     }
@@ -93,7 +85,9 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public void propose(CommandPayload command, ResponseCallback callback) {
         var first = overtaking.getAndSet(null);
-        if (leaderless) callback.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
+        var held = heldProposals;
+        if (held != null) held.add(() -> member.propose(command, callback));
+        else if (leaderless) callback.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
         else if (first != null) member.propose(first, outcome -> member.propose(command, callback));
         else member.propose(command, callback);
     }

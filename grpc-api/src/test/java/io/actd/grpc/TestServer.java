@@ -13,6 +13,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerNetwork;
+import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.rpc.FrameValidator;
@@ -72,6 +73,7 @@ public final class TestServer implements AutoCloseable {
 
     private final ActorSystem<Member.Command> system;
     private final MemberApi member;
+    private final RequestProcessor processor;
     private final ApiServer api;
     private final ClientPort server;
     private final ManagedChannel channel;
@@ -80,9 +82,11 @@ public final class TestServer implements AutoCloseable {
     private TestServer(
             ActorSystem<Member.Command> system,
             MemberApi member,
+            RequestProcessor processor,
             ApiServer api,
             ClientPort server,
             AtomicBoolean serving) {
+        this.processor = processor;
         this.api = api;
         this.serving = serving;
         this.system = system;
@@ -151,11 +155,11 @@ public final class TestServer implements AutoCloseable {
                         .withClassloader(WITHOUT_MANIFESTS));
         var member = view.apply(ready.get(30, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
-        var api = new ApiServer(
-                system, ApiServer.processor(system, member, config, metrics), config, metrics, serving::get);
+        var processor = ApiServer.processor(system, member, config, metrics);
+        var api = new ApiServer(system, processor, config, metrics, serving::get);
         var server =
                 api.bind(new ListenEndpoint(new InetSocketAddress("127.0.0.1", 0), tls == null, tls), TrafficType.ALL);
-        return new TestServer(system, member, api, server, serving);
+        return new TestServer(system, member, processor, api, server, serving);
     }
 
     private static MemberConfig memberConfig(Path dir, long quotaBytes) {
@@ -184,6 +188,10 @@ public final class TestServer implements AutoCloseable {
     public static org.apache.pekko.util.ByteString frame(MessageLite message) {
         return org.apache.pekko.util.ByteString.fromArrayUnsafe(
                 FrameValidator.withPrefix(message.getSerializedSize(), message.toByteArray()));
+    }
+
+    public RequestProcessor processor() {
+        return processor;
     }
 
     public ApiServer api() {

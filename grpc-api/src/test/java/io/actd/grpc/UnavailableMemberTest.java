@@ -11,11 +11,9 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthStatusResponse;
-import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseGrantResponse;
-import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.Rpc;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchRequest;
@@ -56,28 +54,6 @@ class UnavailableMemberTest {
                     handled.merge(method + " " + code, 1, Integer::sum);
                 }
             };
-        }
-    }
-
-    @Test
-    void congested_rejectsWritesToKeysButGrantsLeases(@TempDir Path dir) throws Exception {
-        var view = new CompletableFuture<FaultInjectingMember>();
-        try (var server = TestServer.start(dir, config(Duration.ofSeconds(1)), ApiMetrics.NONE, 0, api -> {
-            view.complete(new FaultInjectingMember(api));
-            return view.join();
-        })) {
-            var calls = new TestCalls(server);
-            var put = PutRequest.newBuilder().setKey(bytes("k")).build();
-            view.join().setCongested(true);
-            assertEquals("UNKNOWN etcdserver: too many requests", errorOf(() -> calls.put(put)));
-            assertEquals(0, calls.get("k").getCount());
-            var grant = LeaseGrantRequest.newBuilder().setTTL(60).build();
-            var granted = server.call("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
-            assertEquals(60, granted.getTTL());
-
-            view.join().setCongested(false);
-            calls.put(put);
-            assertEquals(1, calls.get("k").getCount());
         }
     }
 

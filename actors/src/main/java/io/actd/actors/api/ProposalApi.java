@@ -26,7 +26,4 @@ public interface ProposalApi {
      * it fails with {@link io.actd.protocol.EtcdError#LEADER_CHANGED}. For commands that no later leader may execute.
      */
     void proposeInTerm(long term, CommandPayload command, ResponseCallback callback);
-
-    /** Returns whether many commands are pending and are applied late, so that clients should back off. */
-    boolean isCongested();
 }

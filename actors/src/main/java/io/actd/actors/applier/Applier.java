@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -143,6 +144,11 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     public static Behavior<Command> create(ApplierDependencies dependencies, ActorRef<Report> owner) {
         return Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new Applier(context, timers, dependencies, owner)));
+    }
+
+    /** The dispatcher for this actor, which blocks when a command reads the store. */
+    public static DispatcherSelector dispatcher() {
+        return DispatcherSelector.fromConfig("actd.applier-dispatcher");
     }
 
     @Override

@@ -18,10 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class PendingResponses {
-    /** The number of requests that may be pending however long they wait. */
-    static final int MAX_DELAYED = 2_000;
-
-    static final long MAX_DELAY_NANOS = 500_000_000;
 
     private static final class PendingRequest {
         final ResponseCallback callback;
@@ -47,7 +43,6 @@ public final class PendingResponses {
     private final AtomicInteger size = new AtomicInteger();
     private final int limit;
     private final MemoryBudgets.Share memory;
-    private volatile boolean delayed;
 
     /** Admits at most {@code limit} requests, whose commands count against {@link Budget#PROPOSALS}. */
     public PendingResponses(int limit, MemoryBudgets memory) {
@@ -81,19 +76,6 @@ public final class PendingResponses {
         }
         byRequestId.put(requestId, new PendingRequest(callback, nowNanos, heldBytes, command));
         return true;
-    }
-
-    /** Measures how long the requests have waited, for {@link #isCongested}. Call it on every tick. */
-    public void checkDelay(long nowNanos) {
-        delayed = byRequestId.values().stream().anyMatch(pending -> nowNanos - pending.receivedNanos > MAX_DELAY_NANOS);
-    }
-
-    /**
-     * Returns whether requests arrive faster than they are applied. Admitting more would delay the linearizable reads
-     * of all clients and the expiry of leases, which wait for the entries before them.
-     */
-    public boolean isCongested() {
-        return delayed && size.get() >= MAX_DELAYED;
     }
 
     /** Completes this request if it is still pending. */

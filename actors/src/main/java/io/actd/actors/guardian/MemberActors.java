@@ -22,6 +22,7 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.recovery.MemberFiles;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.role.RaftNodeDependencies;
+import io.actd.actors.scheduler.Scheduler;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.snapshot.SnapshotSource;
@@ -94,7 +95,11 @@ final class MemberActors {
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
                 config, files.state(), peers, facade.connections(), () -> guardian.tell(Member.Removed.INSTANCE));
-        this.watchHub = spawnRestarting(WatchHub.create(facade, watchSettings(), metrics), "watch-hub");
+        this.watchHub = context.spawn(
+                Supervision.restartOnFailure(
+                        WatchHub.create(facade, watchSettings(), metrics), environment.failpoints()),
+                "watch-hub",
+                Scheduler.clientDispatcher());
         this.lessor = spawnRestarting(
                 Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");
         this.forwarder = spawnRestarting(
@@ -174,7 +179,7 @@ final class MemberActors {
         var applier = new ApplierDependencies(
                 state,
                 pending,
-                new ReadExecutor(context.getSystem().executionContext()),
+                new ReadExecutor(context.getSystem().dispatchers().lookup(Scheduler.clientDispatcher())),
                 new ApplierDependencies.Actors(watchHub, lessor, flusher),
                 dependencies.environment(),
                 dependencies.metrics());

@@ -52,8 +52,6 @@ import org.jspecify.annotations.Nullable;
  * read without an actor.
  */
 final class MemberFacade implements MemberApi {
-    /** Commands are rejected while more committed entries than this are waiting to be applied (spec OP-90). */
-    private static final long MAX_BACKLOG = 5000;
 
     private static final int MAX_WAITING_READS = 65_536;
 
@@ -164,11 +162,6 @@ final class MemberFacade implements MemberApi {
         submit(command, callback, new RaftNode.ProposeInTerm(term, command), null);
     }
 
-    @Override
-    public boolean isCongested() {
-        return pending.isCongested();
-    }
-
     /**
      * @param retryable the command if it may be proposed again; null if only this attempt may append it
      */
@@ -181,8 +174,7 @@ final class MemberFacade implements MemberApi {
             callback.complete(Outcome.failure(EtcdError.STOPPED));
             return;
         }
-        boolean admitted = status.commitIndex() - state().appliedIndex() <= MAX_BACKLOG
-                && pending.add(command.requestId(), callback, clock.nanoTime(), command.heldBytes(), retryable);
+        boolean admitted = pending.add(command.requestId(), callback, clock.nanoTime(), command.heldBytes(), retryable);
         if (admitted) submit(proposal);
         else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
     }
@@ -256,8 +248,7 @@ final class MemberFacade implements MemberApi {
     }
 
     /**
-     * Submits a rare request that is not a command. It counts toward the pending responses, but ignores the apply
-     * backlog.
+     * Submits a rare request that is not a command. It counts toward the pending responses.
      */
     private void submitControlRequest(ResponseCallback callback, LongFunction<RaftNode.Command> command) {
         long requestId = nextRequestId();

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.request.Caller.Credentials;
+import io.actd.actors.scheduler.Client;
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.auth.AuthState;
@@ -62,6 +63,19 @@ record Authenticator(ReadApi member, AuthConfig config) {
         return identity.user().isEmpty() && caller.credentials() instanceof Credentials.Presented presented
                 ? presented.commonName().get()
                 : identity.user();
+    }
+
+    /** A token that this member does not accept identifies nobody. */
+    Client client(Caller caller) {
+        var identity = find(caller, member.state().auth());
+        if (AuthInfo.MEMBER.equals(identity)) return Client.MEMBER;
+        if (identity != null && !identity.user().isEmpty()) return new Client(Client.Kind.USER, identity.user());
+        var name = caller.credentials() instanceof Credentials.Presented presented
+                ? presented.commonName().get()
+                : null;
+        return name == null || name.isEmpty()
+                ? Client.at(caller.origin().address())
+                : new Client(Client.Kind.CERTIFICATE, name);
     }
 
     /** Returns the caller's current permissions. The token is validated only if they are used. */

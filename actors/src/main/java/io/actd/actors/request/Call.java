@@ -4,6 +4,9 @@ import com.google.protobuf.Message;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.scheduler.Client;
+import io.actd.actors.scheduler.Flow;
+import io.actd.actors.scheduler.Requester;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.operation.AuthInfo;
@@ -20,6 +23,7 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.RequestId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * One operation in progress, and what it may use. An operation that another one has started shares the lifetime, the priority and
  * the trace of the client's call. Thread-safe.
  *
- * <p>A deadline sets no timer: the member responds to everything within its request timeout (spec OP-61), and clients enforce
+ * <p>A deadline sets no timer: queues drop late calls, the log has its request timeout (spec OP-61), and clients enforce
  * their own deadlines. {@link #markBlocking} changes that.
  */
-public final class Call {
+public final class Call implements Requester {
     /** Spec W-29. */
     private static final int CHECKS_WITHOUT_LEADER = 3;
 
@@ -48,6 +52,7 @@ public final class Call {
 
     private final RequestProcessor processor;
     private final Caller caller;
+    private final CallTimes times;
 
     // Each is set by one step, and read by later ones.
     RequestMetrics.@Nullable Trace trace;
@@ -55,6 +60,7 @@ public final class Call {
     long term;
 
     private @Nullable AuthChecks permissions;
+    private @Nullable Client client;
 
     Call(RequestProcessor processor, Operation operation, Caller caller, @Nullable Call root) {
         this.processor = processor;
@@ -63,12 +69,47 @@ public final class Call {
         this.caller = caller;
         this.root = root == null ? this : root;
         this.outcome = root == null ? new CompletableFuture<>() : root.outcome;
+        this.times = root == null ? new CallTimes() : root.times;
         this.requestMemory = memory(Budget.CALLS).reserve();
     }
 
     /** Returns the client and its metadata. */
     public Caller caller() {
         return caller;
+    }
+
+    /** Returns whose share the call uses. */
+    public Client client() {
+        var known = root.client;
+        if (known == null) {
+            known = processor.client(root.caller);
+            root.client = known;
+        }
+        return known;
+    }
+
+    @Override
+    public Flow flow() {
+        return new Flow(root.policy.priority(), client(), caller.connection());
+    }
+
+    /** Returns the executor for a step that reads the store. Tasks run in fair order, and are never dropped. */
+    public Executor executor(Operation.Work work) {
+        return processor.scheduler().executor(this, work);
+    }
+
+    /** Returns where the time of the client's call has gone so far. */
+    public CallTimes times() {
+        return times;
+    }
+
+    @Override
+    public void onDequeued(long waitedNanos) {
+        times.add(CallTimes.Phase.QUEUE, waitedNanos);
+    }
+
+    long nanoTime() {
+        return state().clock().nanoTime();
     }
 
     /** Returns the member that serves the call. */
@@ -116,11 +157,13 @@ public final class Call {
     /** Completes once everything committed before is applied here (spec RG-1). It tries again once if the leader changes. */
     CompletableFuture<?> awaitReadIndex(Consistency consistency) {
         var ready = new CompletableFuture<Done>();
+        long startNanos = nanoTime();
         member().linearizableRead(new ReadTask() {
             private boolean retried;
 
             @Override
             public void run() {
+                times.add(CallTimes.Phase.READ_INDEX, nanoTime() - startNanos);
                 ready.complete(Done.getInstance());
             }
 
@@ -131,6 +174,7 @@ public final class Call {
                     member().linearizableRead(this);
                     return;
                 }
+                times.add(CallTimes.Phase.READ_INDEX, nanoTime() - startNanos);
                 boolean likeWrite = consistency == Consistency.REPLICATED
                         && error == EtcdError.TIMEOUT
                         && !member().status().hasLeader();
@@ -238,19 +282,17 @@ public final class Call {
         return hasId && policy.feature() == Feature.ETCD ? Feature.EXTENSIONS : policy.feature();
     }
 
-    /** The time until the deadline, which is negative once it has passed. */
-    long remainingNanos() {
-        return caller.deadlineNanos() == 0
-                ? Long.MAX_VALUE
-                : caller.deadlineNanos() - state().clock().nanoTime();
+    @Override
+    public long remainingNanos() {
+        return caller.deadlineNanos() == 0 ? Long.MAX_VALUE : caller.deadlineNanos() - nanoTime();
     }
 
-    /** Throws if nobody waits for the response any more. */
-    void requireWaitingClient() {
-        EtcdError.DEADLINE_EXCEEDED.throwIf(remainingNanos() < 0);
+    /** The commands of a procedure are never abandoned, because they may undo its earlier ones. */
+    @Override
+    public boolean isAbandoned() {
+        if (root != this && operation instanceof Command) return false;
         var lifetime = caller.origin().lifetime();
-        if (outcome.isDone() || (lifetime != null && lifetime.closed().isDone()))
-            throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
+        return outcome.isDone() || (lifetime != null && lifetime.closed().isDone());
     }
 
     void fail(EtcdError error) {

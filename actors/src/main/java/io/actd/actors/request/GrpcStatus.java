@@ -1,6 +1,7 @@
 package io.actd.actors.request;
 
 import io.actd.protocol.EtcdError;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -8,8 +9,9 @@ import java.util.List;
  *
  * @param code the gRPC status code, 0 to 16
  * @param message not yet percent-encoded
+ * @param retryAfterMillis how long the client should wait before it repeats a request that was not executed; 0 for no hint
  */
-public record GrpcStatus(int code, String message) {
+public record GrpcStatus(int code, String message, long retryAfterMillis) {
     // The status codes that the API layer produces itself, as gRPC numbers them.
     public static final int CANCELLED = 1;
     public static final int UNKNOWN = 2;
@@ -44,6 +46,16 @@ public record GrpcStatus(int code, String message) {
     public static final GrpcStatus OK = new GrpcStatus(0, "");
     /** The client cancelled the call or disconnected. */
     public static final GrpcStatus CONTEXT_CANCELED = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
+
+    /** Creates a status without a retry hint. */
+    public GrpcStatus(int code, String message) {
+        this(code, message, 0);
+    }
+
+    /** Returns a copy with this retry hint, rounded up to milliseconds. */
+    public GrpcStatus retryAfter(Duration delay) {
+        return new GrpcStatus(code, message, Math.ceilDiv(delay.toNanos(), 1_000_000));
+    }
 
     /** Returns the name of the code, e.g. {@code InvalidArgument}. */
     public String name() {

@@ -3,6 +3,7 @@ package io.actd.actors.request;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.scheduler.LogAdmission;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.operation.Command;
@@ -43,7 +44,7 @@ final class Proposer {
     /** Completes when the alarm that is being raised is active. Guarded by this. */
     private CompletableFuture<?> raisingAlarm = Stages.DONE;
 
-    /** @param encoding reads the key-values of small responses, to keep that work off the applier */
+    /** @param encoding builds the entries of retries, to keep that work off the applier */
     Proposer(MemberApi member, RequestLimits limits, Executor encoding) {
         this.member = member;
         this.limits = limits;
@@ -51,10 +52,14 @@ final class Proposer {
     }
 
     CompletableFuture<ResponseBody> propose(Command command, Call call) {
-        boolean sheds = call.root.policy.priority().compareTo(Priority.NORMAL) >= 0;
-        EtcdError.TOO_MANY_REQUESTS.throwIf(sheds && member.isCongested());
-        var work = call.policy.priority() == Priority.BULK ? Work.PAGE : Work.LOOKUP;
-        return call.processor().schedule(call, work, () -> new Proposal(command, call, 1).admit());
+        boolean bulk = call.policy.priority() == Priority.BULK;
+        var estimate = bulk ? Cost.PAGE : command.cost(call.state());
+        long bytes = Math.max(command.request().getSerializedSize(), estimate.spaceBytes());
+        var log = call.processor().scheduler().log();
+        return log.admit(call, bytes, estimate.work() != Work.LOOKUP, permit -> {
+            var proposal = new Proposal(command, call, permit, 1);
+            return call.processor().schedule(call, bulk ? Work.PAGE : Work.LOOKUP, proposal::admit);
+        });
     }
 
     /** Spec L-1. */
@@ -91,12 +96,14 @@ final class Proposer {
         private final Command asSent;
         private final Command command;
         private final Call call;
+        private final LogAdmission.Permit permit;
         private final int attempt;
         private final InternalRaftRequest entry;
         private final CompletableFuture<ResponseBody> response = new CompletableFuture<>();
         private Cost cost = Cost.LOOKUP;
 
-        Proposal(Command asSent, Call call, int attempt) {
+        Proposal(Command asSent, Call call, LogAdmission.Permit permit, int attempt) {
+            this.permit = permit;
             this.asSent = asSent;
             this.command =
                     asSent.withLease(Proposer.this::newLeaseId, member.state().minLeaseTtlSeconds());
@@ -167,6 +174,7 @@ final class Proposer {
          * fail while there is ample space for others. A client that sees the error also finds the alarm (spec MT-6).
          */
         private CompletableFuture<ResponseBody> rejectForSpace() {
+            permit.release(false);
             return call.processor().schedule(call, Work.PAGE, () -> {
                 RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
                 var caller = call.processor().authenticator.permissions(call.caller(), AuthChecks.Mode.FULL);
@@ -200,7 +208,7 @@ final class Proposer {
          */
         @Override
         public void complete(Outcome outcome) {
-            pendingBytes(cost).addAndGet(-cost.heapBytes());
+            leaveLog(outcome instanceof Outcome.Success);
             switch (outcome) {
                 case Outcome.Success(var message) -> response.complete(call.body(message));
                 case Outcome.Failure(var error, var detail) -> {
@@ -212,9 +220,14 @@ final class Proposer {
             }
         }
 
+        private void leaveLog(boolean succeeded) {
+            pendingBytes(cost).addAndGet(-cost.heapBytes());
+            call.times().add(CallTimes.Phase.LOG, permit.release(succeeded));
+        }
+
         private void retry() {
             Stages.on(encoding, () -> {
-                        var again = new Proposal(asSent, call, attempt + 1);
+                        var again = new Proposal(asSent, call, permit, attempt + 1);
                         again.cost = cost;
                         return again.submit();
                     })
@@ -222,18 +235,21 @@ final class Proposer {
                             failure == null ? response.complete(body) : response.completeExceptionally(failure));
         }
 
-        /** Opens the response on the applier's thread, before a compaction can follow, and reads it on another one. */
+        /** Opens the response on the applier's thread, before a compaction can follow, and reads the store on another one. */
         @Override
         public Runnable prepare(DeferredResponse deferred) {
-            pendingBytes(cost).addAndGet(-cost.heapBytes());
+            leaveLog(true);
+            var cached = deferred.readIfCached();
+            if (cached != null) return () -> response.complete(call.body(cached));
+            var reads = call.executor(Work.of(deferred));
             try {
                 if (deferred.isSmall()) {
                     // It needs no reservation, so that the unread responses of other clients cannot make it fail.
                     var reader = deferred.open(MemoryBudgets.unlimited());
-                    return () -> response.completeAsync(() -> readAll(reader), encoding);
+                    return () -> response.completeAsync(() -> readAll(reader), reads);
                 }
                 var reader = deferred.open(call.memory(Budget.REPLIES));
-                return () -> response.completeAsync(() -> StoredBody.of(reader, call), member.listExecutor());
+                return () -> response.completeAsync(() -> StoredBody.of(reader, call), reads);
             } catch (RequestException noMemory) {
                 return () ->
                         response.completeExceptionally(call.responseErrors().apply(noMemory));

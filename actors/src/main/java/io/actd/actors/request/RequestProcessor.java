@@ -6,29 +6,26 @@ import static io.actd.actors.request.Stages.after;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.scheduler.Client;
+import io.actd.actors.scheduler.Scheduler;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Operation.Consistency;
 import io.actd.persistence.operation.Operation.Priority;
 import io.actd.persistence.operation.Query;
 import io.actd.persistence.operation.RequestLimits;
-import io.actd.persistence.state.kv.Range;
-import io.actd.persistence.state.kv.ReadOnlyTxn;
 import io.actd.persistence.state.kv.Txn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.TxnRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -66,15 +63,13 @@ public final class RequestProcessor {
     private final RequestSettings settings;
     private final RequestMetrics metrics;
     private final @Nullable Auditor audit;
+    private final Scheduler scheduler;
     private final Proposer proposer;
     private final LimitReporter limits;
     private final Map<MethodDescriptor, RequestMetrics.Rpc> counters = new ConcurrentHashMap<>();
 
     /** Has the share of a connection, so that its small requests are served while clients exhaust a budget. */
     private final Caller self;
-
-    /** The last task of each kind of long work. */
-    private final Map<Object, CompletableFuture<?>> queues = new ConcurrentHashMap<>();
 
     private final Set<Call> endless = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
@@ -95,7 +90,9 @@ public final class RequestProcessor {
                 Caller.of(new Caller.Origin(null, member.memory().forConnection(), null), Caller.MEMBER.credentials());
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
-        this.proposer = new Proposer(member, settings.limits(), system.executionContext());
+        this.scheduler = new Scheduler(system, member);
+        this.proposer =
+                new Proposer(member, settings.limits(), system.dispatchers().lookup(Scheduler.clientDispatcher()));
     }
 
     /**
@@ -198,7 +195,7 @@ public final class RequestProcessor {
     CompletableFuture<ResponseBody> process(Call call) {
         return process(call, () -> switch (call.operation) {
             case Command command -> proposer.propose(command, call);
-            case Query query -> read(query, call);
+            case Query query -> QueryRunner.run(query, call);
             case Procedure procedure ->
                 procedure.execute(call).thenApply(call::body).toCompletableFuture();
             default -> throw new IllegalArgumentException(call.operation.getClass() + " has no single response");
@@ -262,7 +259,9 @@ public final class RequestProcessor {
 
     private CompletableFuture<?> awaitAudit() {
         var capacity = audit == null ? DONE : audit.awaitCapacity();
-        return capacity.isDone() ? DONE : capacity.thenRunAsync(() -> {}, member.blockingExecutor());
+        return capacity.isDone()
+                ? DONE
+                : capacity.thenRunAsync(() -> {}, system.dispatchers().lookup(Scheduler.clientDispatcher()));
     }
 
     private static boolean reserveRequest(Call call) {
@@ -304,6 +303,8 @@ public final class RequestProcessor {
 
     private static RpcException clientError(Call call, Throwable failure) {
         var error = RpcException.of(failure);
+        if (error.is(EtcdError.TOO_MANY_REQUESTS) && call.isAbandoned())
+            return new RpcException(GrpcStatus.CONTEXT_CANCELED);
         return call.policy.audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;
     }
 
@@ -346,45 +347,11 @@ public final class RequestProcessor {
         return later.thenCompose(done -> awaitFeature(feature, pollsLeft - 1));
     }
 
-    /**
-     * Runs a lookup at once. Longer work runs on a pool, one request of each operation at a time, so that a flood of one operation
-     * delays the others by at most one request. It is dropped if its client has gone meanwhile.
-     */
+    /** Runs a lookup at once, and other work on its pool when it is the client's turn. It is dropped if the client goes meanwhile. */
     <T> CompletableFuture<T> schedule(Call call, Operation.Work work, Supplier<CompletableFuture<T>> step) {
-        if (work == Operation.Work.LOOKUP) return step.get();
-        var pool = work == Operation.Work.PAGE ? member.listExecutor() : member.blockingExecutor();
-        Executor inTurn = task ->
-                queues.compute(List.of(call.operation.getClass(), work), (kind, last) -> (last == null ? DONE : last)
-                        .thenRunAsync(task, pool));
-        return Stages.on(inTurn, () -> {
-            call.requireWaitingClient();
-            return step.get();
-        });
-    }
-
-    /** Sending a large response is not timed, because that depends on the client. */
-    private CompletableFuture<ResponseBody> read(Query query, Call call) {
-        var clock = call.state().clock();
-        long startNanos = clock.nanoTime();
-        var permissions = call.permissions();
-        Operation.Result result = null;
-        try {
-            result = member.state().read(state -> query.read(state, permissions).readIfSmall());
-        } finally {
-            if (query instanceof Range || query instanceof ReadOnlyTxn)
-                metrics.recordRange(result != null, clock.nanoTime() - startNanos);
-        }
-        if (call.permissions() != permissions) return read(query, call); // spec A-24
-        var large = result.deferred();
-        if (large == null) return CompletableFuture.completedFuture(call.body(result.response()));
-        return Stages.on(member.listExecutor(), () -> {
-            call.requireWaitingClient();
-            try {
-                return CompletableFuture.completedFuture(StoredBody.of(large.open(call.memory(Budget.REPLIES)), call));
-            } catch (ReadCompactedException whileQueued) {
-                return read(query, call);
-            }
-        });
+        return work == Operation.Work.LOOKUP
+                ? step.get()
+                : scheduler.submit(call, work, step).thenCompose(Function.identity());
     }
 
     /** Returns the counters of a method. Calling it at startup makes them appear before the first call (spec OP-80). */
@@ -398,6 +365,16 @@ public final class RequestProcessor {
                                 method.getService().getFullName(),
                                 method.getName(),
                                 RequestMetrics.RpcType.of(method)));
+    }
+
+    /** Returns whose share a caller uses. */
+    public Client client(Caller caller) {
+        return authenticator.client(caller);
+    }
+
+    /** Returns the queues of the log and the read pools. */
+    public Scheduler scheduler() {
+        return scheduler;
     }
 
     /** Returns the operator's settings. */

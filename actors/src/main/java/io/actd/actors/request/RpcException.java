@@ -1,10 +1,12 @@
 package io.actd.actors.request;
 
+import io.actd.actors.scheduler.OverloadException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import java.io.Serial;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -40,6 +42,8 @@ public final class RpcException extends RuntimeException {
             case RequestException rejected ->
                 new RpcException(
                         new GrpcStatus(rejected.error().code(), Objects.requireNonNull(rejected.getMessage())));
+            case OverloadException overload ->
+                new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(overload.retryAfter());
             case ReadCompactedException compacted -> new RpcException(EtcdError.COMPACTED);
             case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
             default -> {
@@ -56,7 +60,12 @@ public final class RpcException extends RuntimeException {
 
     /** Returns whether this is the error, without a detail. */
     public boolean is(EtcdError error) {
-        return status.equals(GrpcStatus.of(error));
+        return status.code() == error.code() && status.message().equals(error.text());
+    }
+
+    /** Returns the same error with a hint when to retry. */
+    public RpcException retryAfter(Duration delay) {
+        return new RpcException(status.retryAfter(delay));
     }
 
     /** Returns the error as etcd's Lock and Election services report it: its text with the code UNKNOWN (spec E0.6). */
@@ -64,6 +73,8 @@ public final class RpcException extends RuntimeException {
         boolean keepsCode = is(EtcdError.DEADLINE_EXCEEDED)
                 || is(EtcdError.STORE_CORRUPT)
                 || status.message().startsWith("actd:");
-        return keepsCode ? this : new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, status.message()));
+        return keepsCode
+                ? this
+                : new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis()));
     }
 }

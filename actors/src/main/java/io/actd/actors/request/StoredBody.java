@@ -1,6 +1,7 @@
 package io.actd.actors.request;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.range.ResponseReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +37,7 @@ record StoredBody(
                     reader,
                     (int) size,
                     new Release(reader::close),
-                    call.member().listExecutor(),
+                    call.executor(Operation.Work.CHUNK),
                     call.responseErrors());
         } catch (RuntimeException e) {
             reader.close();

@@ -179,7 +179,7 @@ final class ClientRequests {
     void expire(RaftStatus status, Membership membership) {
         long now = nanoTime();
         long deadline = now - dependencies.config().requestTimeout().toNanos();
-        pending.checkDelay(now);
+
         int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);

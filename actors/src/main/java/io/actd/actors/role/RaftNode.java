@@ -132,7 +132,9 @@ public final class RaftNode extends RoleBehavior {
         var failpoints = dependencies.environment().failpoints();
         var walWriter = context.spawn(Supervision.stopOnFailure(WalWriter.create(log), failpoints), "wal-writer");
         var applier = context.spawn(
-                Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints), "applier");
+                Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints),
+                "applier",
+                Applier.dispatcher());
         context.watch(walWriter);
         context.watch(applier);
         this.driver = new RaftDriver(context, dependencies, walWriter, applier);

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
@@ -217,10 +218,13 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void spawnStream(Open open) {
         long number = ++streamsOpened;
         var self = getContext().getSelf();
+        var own = new WatchSource(
+                source.store(), source.headers(), open.sink().executor().orElse(source.blocking()));
         var stream = getContext()
                 .spawn(
-                        WatchStream.create(source, settings, metrics, progressPeriod(number), open.sink(), self),
-                        "watch-stream-" + number);
+                        WatchStream.create(own, settings, metrics, progressPeriod(number), open.sink(), self),
+                        "watch-stream-" + number,
+                        DispatcherSelector.sameAsParent());
         getContext().watch(stream);
         subscribers.put(stream, new Subscriber(stream, open.sink()));
         reportCounts();

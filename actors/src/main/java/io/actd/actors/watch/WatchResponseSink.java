@@ -4,6 +4,8 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,11 @@ public interface WatchResponseSink {
     /** Returns the error if the client may not watch these keys now, or null if it may. */
     default @Nullable EtcdError authorize(RangeRequest range) {
         return null;
+    }
+
+    /** Returns the executor for the stream's reads of the store; empty if it needs no share of its own. */
+    default Optional<Executor> executor() {
+        return Optional.empty();
     }
 
     /** Fails the RPC with this error. */

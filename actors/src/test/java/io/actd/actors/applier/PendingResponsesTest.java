@@ -33,24 +33,6 @@ class PendingResponsesTest {
     }
 
     @Test
-    void manyRequestsOfWhichOneIsDelayed_areCongestedUntilEitherEnds() {
-        var many = new PendingResponses(10_000, MemoryBudgets.ofHeap(1 << 30));
-        for (int id = 0; id < PendingResponses.MAX_DELAYED; id++) many.add(id, outcome -> {}, id, 1);
-        many.checkDelay(PendingResponses.MAX_DELAY_NANOS);
-        assertFalse(many.isCongested());
-        many.checkDelay(PendingResponses.MAX_DELAY_NANOS + 1);
-        assertTrue(many.isCongested());
-
-        many.remove(1);
-        assertFalse(many.isCongested());
-        many.add(1, outcome -> {}, 1, 1);
-        many.add(PendingResponses.MAX_DELAYED, outcome -> {}, 1, 1);
-        many.remove(0);
-        many.checkDelay(PendingResponses.MAX_DELAY_NANOS + 1);
-        assertFalse(many.isCongested());
-    }
-
-    @Test
     void memoryBudgetExhausted_rejectsUntilARequestCompletes() {
         assertTrue(add(1, 600));
         assertFalse(add(2, 600));

@@ -24,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,22 +86,6 @@ class ClusterTest {
     private static <T extends ReadTask> WeakReference<T> submit(MemberApi api, T read) {
         api.linearizableRead(read);
         return new WeakReference<>(read);
-    }
-
-    @Test
-    void manyProposalsWait_memberIsCongestedUntilTheyComplete() {
-        try (var cluster = TestCluster.ofThree(dir)) {
-            var leader = cluster.leader();
-            cluster.network.drop(message ->
-                    message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.AppendEntries);
-            var puts = IntStream.range(0, 2_000)
-                    .mapToObj(i -> leader.put("k", "v"))
-                    .toList();
-            TestCluster.await("congested", leader.api()::isCongested);
-            cluster.network.heal();
-            puts.forEach(TestMember::awaitResult);
-            assertFalse(leader.api().isCongested());
-        }
     }
 
     @Test

@@ -219,11 +219,6 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public boolean isCongested() {
-        return false;
-    }
-
-    @Override
     public long nextRequestId() {
         return requestIds.incrementAndGet();
     }

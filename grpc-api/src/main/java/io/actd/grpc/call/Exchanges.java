@@ -1,6 +1,7 @@
 package io.actd.grpc.call;
 
 import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.ResponseBody;
 import io.actd.persistence.environment.MemoryBudgets;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
@@ -54,5 +56,11 @@ public final class Exchanges {
                 .run(materializer);
         request.getAttribute(LIFETIME).ifPresent(exchange -> exchange.closed().thenRun(running.first()::shutdown));
         return running.second();
+    }
+
+    /** Adds {@code Retry-After} to an HTTP error if its status has a retry hint. */
+    public static HttpResponse withRetryHint(HttpResponse response, GrpcStatus status) {
+        long seconds = Math.ceilDiv(status.retryAfterMillis(), 1000);
+        return seconds == 0 ? response : response.addHeader(RawHeader.create("Retry-After", Long.toString(seconds)));
     }
 }

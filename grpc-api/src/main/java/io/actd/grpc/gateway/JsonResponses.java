@@ -1,6 +1,7 @@
 package io.actd.grpc.gateway;
 
 import io.actd.actors.request.GrpcStatus;
+import io.actd.grpc.call.Exchanges;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -85,7 +86,7 @@ final class JsonResponses {
     }
 
     private static HttpResponse failed(GrpcStatus status) {
-        var response = HttpResponse.create().withStatus(STATUS[status.code()]);
+        var response = Exchanges.withRetryHint(HttpResponse.create().withStatus(STATUS[status.code()]), status);
         return status.code() == GrpcStatus.UNAUTHENTICATED
                 ? response.addHeader(RawHeader.create("WWW-Authenticate", status.message()))
                 : response;

@@ -1,6 +1,7 @@
 package io.actd.grpc.plain;
 
 import io.actd.actors.request.GrpcStatus;
+import io.actd.grpc.call.Exchanges;
 import io.actd.protocol.EtcdError;
 import io.grpc.Status;
 import java.util.Map;
@@ -56,6 +57,7 @@ final class PlainResponses {
     }
 
     static HttpResponse failed(GrpcStatus error, long revision) {
+        if (error.retryAfterMillis() > 0) return Exchanges.withRetryHint(text(429, revision, error.message()), error);
         int status = STATUS.getOrDefault(error, statusOf(error.code()));
         if (status != 401) return text(status, revision, error.message());
         boolean anonymous = error.equals(GrpcStatus.of(EtcdError.USER_EMPTY));

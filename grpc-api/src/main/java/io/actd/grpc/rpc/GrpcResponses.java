@@ -25,6 +25,9 @@ public final class GrpcResponses {
     public static final ContentType GRPC =
             MediaTypes.applicationBinary("grpc", true).toContentType();
 
+    /** The trailer with the retry hint (gRFC A6). */
+    static final String RETRY_PUSHBACK = "grpc-retry-pushback-ms";
+
     private static final Escaper PERCENT_ENCODER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
     private static final ChunkStreamPart OK_TRAILERS = end(GrpcStatus.OK);
 
@@ -61,9 +64,10 @@ public final class GrpcResponses {
 
     private static List<HttpHeader> headers(GrpcStatus status) {
         var code = RawHeader.create("grpc-status", Integer.toString(status.code()));
-        return status.message().isEmpty()
-                ? List.of(code)
-                : List.of(code, RawHeader.create("grpc-message", percentEncoded(status.message())));
+        if (status.message().isEmpty()) return List.of(code);
+        var message = RawHeader.create("grpc-message", percentEncoded(status.message()));
+        if (status.retryAfterMillis() == 0) return List.of(code, message);
+        return List.of(code, message, RawHeader.create(RETRY_PUSHBACK, Long.toString(status.retryAfterMillis())));
     }
 
     /**

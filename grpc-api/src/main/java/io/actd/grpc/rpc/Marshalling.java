@@ -30,6 +30,7 @@ import org.apache.pekko.grpc.ProtobufSerializer;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.grpc.javadsl.GoogleProtobufSerializer;
 import org.apache.pekko.grpc.javadsl.GrpcMarshalling;
+import org.apache.pekko.grpc.javadsl.MetadataBuilder;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -51,8 +52,7 @@ final class Marshalling implements ResponseFormat {
     private static final ProtobufSerializer<Message> RESPONSES = new GoogleProtobufSerializer<>(responseParser());
 
     @SuppressWarnings("deprecation") // the type that pekko-grpc 1.1 asks for
-    static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS =
-            system -> failure -> new Trailers(status(failure));
+    static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS = system -> Marshalling::trailers;
 
     private final Materializer materializer;
     private final GrpcProtocolReader reader;
@@ -74,6 +74,14 @@ final class Marshalling implements ResponseFormat {
     @SuppressWarnings("unchecked")
     private static Parser<Message> responseParser() {
         return (Parser<Message>) (Parser<?>) WatchResponse.parser();
+    }
+
+    private static Trailers trailers(Throwable failure) {
+        var metadata = new MetadataBuilder();
+        if (failure instanceof RpcException known && known.status().retryAfterMillis() > 0)
+            metadata.addText(
+                    GrpcResponses.RETRY_PUSHBACK, Long.toString(known.status().retryAfterMillis()));
+        return new Trailers(status(failure), metadata.build());
     }
 
     static Status status(Throwable failure) {

@@ -24,16 +24,20 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache) {
     private static final int MAX_POINT_LOOKUPS = 4;
     // A seek costs about as much as skipping this many records.
     private static final int STEPS_BEFORE_SEEK = 8;
+    // Copying more than this takes longer than handing the read to another thread.
+    private static final int MAX_CACHED_READ_BYTES = 32 << 10;
 
     /** Returns the selected key-values in order, or null if a record does not exist, because it was compacted. */
     @Nullable
-    List<KeyValue> getAll(RangeSelection selection) {
+    List<KeyValue> getAll(RangeSelection selection, boolean cachedOnly) {
+        if (cachedOnly && selection.bytes() > MAX_CACHED_READ_BYTES) throw new CacheMissException();
         var keyValues = new KeyValue[selection.size()];
         var misses = new ArrayList<Miss>(0);
         for (int i = 0; i < keyValues.length; i++) {
             var record = new byte[selection.recordBytes(i)];
             if (copyIfCached(selection, i, record, 0, misses)) keyValues[i] = KeyValueDecoder.parse(record);
         }
+        if (cachedOnly && !misses.isEmpty()) throw new CacheMissException();
         boolean complete = misses.isEmpty()
                 || fetch(misses, (record, position) -> keyValues[position] = KeyValueDecoder.parse(record));
         return complete ? Arrays.asList(keyValues) : null;

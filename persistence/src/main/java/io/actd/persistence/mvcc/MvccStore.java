@@ -236,7 +236,12 @@ public final class MvccStore {
 
     /** Returns a transaction for short reads, which takes no lock and need not be closed. No compaction waits for it. */
     public ReadTxn optimisticRead(long oldestRevision) {
-        return new ReadTxn(this, oldestRevision);
+        return new ReadTxn(this, oldestRevision, false);
+    }
+
+    /** Like {@link #optimisticRead}, but a read of key-values throws {@link CacheMissException} instead of blocking. */
+    public ReadTxn cachedRead(long oldestRevision) {
+        return new ReadTxn(this, oldestRevision, true);
     }
 
     /**

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class ReadTxn implements AutoCloseable {
     final MvccStore store;
     final long oldestRevision;
+    private final boolean cachedOnly;
     /** Whether compactions wait for this transaction. Cleared before one of them deletes anything. */
     private volatile boolean pinned;
 
-    ReadTxn(MvccStore store, long oldestRevision) {
+    ReadTxn(MvccStore store, long oldestRevision, boolean cachedOnly) {
+        this.cachedOnly = cachedOnly;
         this.store = store;
         this.oldestRevision = oldestRevision;
     }
@@ -50,7 +52,7 @@ public final class ReadTxn implements AutoCloseable {
 
     /** Returns the selected key-values in order. Blocking I/O. */
     List<KeyValue> fetch(RangeSelection selection) {
-        return validated(store.records.getAll(selection));
+        return validated(store.records.getAll(selection, cachedOnly));
     }
 
     /** Returns the result of a read if it is valid. Null stands for a missing record, which only a compaction can explain. */

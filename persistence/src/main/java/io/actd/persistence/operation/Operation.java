@@ -27,7 +27,7 @@ public interface Operation {
     /** Requires the permissions that the request needs. Called only while authentication is enabled. */
     void authorize(Permissions caller, State state);
 
-    /** Estimates a valid request. It must be quick and read only memory, except in a {@link Priority#BULK} command. */
+    /** Estimates a valid request. It must be quick, read only memory and not throw, except in a {@link Priority#BULK} command. */
     Cost cost(State state);
 
     /**
@@ -67,7 +67,7 @@ public interface Operation {
         }
     }
 
-    /** The classes of work, most urgent first. An overloaded member sheds only the writes of the last two. */
+    /** The classes of work, each of which has a reserved share of an overloaded member. */
     enum Priority {
         /** Status and health, which even a member with a corrupt store or without memory for calls reports. */
         STATUS,
@@ -136,12 +136,21 @@ public interface Operation {
 
     /** How long a request occupies a thread, apart from sending a large response. */
     enum Work {
-        /** In proportion to the size of the request. */
+        /** In proportion to the size of the request, and without reading the store. It may run on an event loop. */
         LOOKUP,
+        /** A few records of the store. */
+        READ,
+        /** A short range, or one piece of a large response or of a watch's history. */
+        CHUNK,
         /** A pass over part of the index, or a bounded number of records. */
         PAGE,
         /** A pass over the whole store. */
-        SCAN
+        SCAN;
+
+        /** Returns the work of reading a small response, or of measuring a large one. */
+        public static Work of(DeferredResponse response) {
+            return response.isPointRead() ? READ : response.needsTwoPasses() ? PAGE : CHUNK;
+        }
     }
 
     /**
@@ -153,8 +162,14 @@ public interface Operation {
      */
     record Cost(Work work, long spaceBytes, long heapBytes, MemoryBudgets.Budget budget) {
         public static final Cost LOOKUP = ofState(0, 0);
-        public static final Cost PAGE = new Cost(Work.PAGE, 0, 0, MemoryBudgets.Budget.STATE);
-        public static final Cost SCAN = new Cost(Work.SCAN, 0, 0, MemoryBudgets.Budget.STATE);
+        public static final Cost READ = LOOKUP.with(Work.READ);
+        public static final Cost PAGE = LOOKUP.with(Work.PAGE);
+        public static final Cost SCAN = LOOKUP.with(Work.SCAN);
+
+        /** Returns a copy with this work. For a command, anything but a lookup means that it takes long to apply. */
+        public Cost with(Work other) {
+            return new Cost(other, spaceBytes, heapBytes, budget);
+        }
 
         /** Returns the cost of a command that adds keys, revisions or leases. */
         public static Cost ofState(long spaceBytes, long heapBytes) {
@@ -188,9 +203,10 @@ public interface Operation {
             return new Result(response.skeleton(), response, null);
         }
 
-        /** Returns the result with its key-values in the response, unless they must be streamed. Blocking I/O. */
-        public Result readIfSmall() {
-            return deferred != null && deferred.isSmall() ? new Result(deferred.readAll(), null, events) : this;
+        /** Returns the result with its key-values in the response, if {@link DeferredResponse#readIfCached} has them. */
+        public Result readIfCached() {
+            var whole = deferred == null ? null : deferred.readIfCached();
+            return whole == null ? this : new Result(whole, null, events);
         }
     }
 }

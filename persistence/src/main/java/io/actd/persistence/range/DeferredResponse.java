@@ -3,6 +3,7 @@ package io.actd.persistence.range;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.CacheMissException;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
@@ -30,6 +31,8 @@ public final class DeferredResponse {
      * requests.
      */
     private static final long SMALL_BYTES = 512 << 10;
+
+    private static final int MAX_POINT_READS = 4;
 
     /** The source of the key-values of one operation. Previous key-values are a range at the point before the change. */
     public record Read(RangeRequest request, ReadRevision revision) {
@@ -150,6 +153,34 @@ public final class DeferredResponse {
      */
     public Message readAll() {
         return readAll(store.optimisticRead(oldestRevision()));
+    }
+
+    /** Returns whether the response has only a few single keys. */
+    public boolean isPointRead() {
+        int keys = 0;
+        for (var read : reads) {
+            if (read != null && (!read.range().isSingle() || ++keys > MAX_POINT_READS)) return false;
+        }
+        return true;
+    }
+
+    /** Returns whether the response is large, and its records must be read to learn its length. */
+    public boolean needsTwoPasses() {
+        return reads.stream().anyMatch(read -> read != null && !RangeScan.isAsStored(read.request())) && !isSmall();
+    }
+
+    /** Returns whether a compaction or an installed snapshot has made the response unreadable. */
+    public boolean isOutdated(MvccStore current) {
+        return store != current || oldestRevision() < store.compactedRevision();
+    }
+
+    /** Like {@link #readAll()} for a point read of small, cached records; otherwise returns null. Does not block. */
+    public @Nullable Message readIfCached() {
+        try {
+            return isPointRead() ? readAll(store.cachedRead(oldestRevision())) : null;
+        } catch (CacheMissException e) {
+            return null;
+        }
     }
 
     Message readAll(ReadTxn txn) {

@@ -74,7 +74,7 @@ public final class RangeScan {
 
     /** Returns the size of the result. Reads only the index if the key-values are sent as they are stored. */
     PagedRange.Size measure() {
-        if (isAsStored()) return pages.size(limit(request));
+        if (isAsStored(request)) return pages.size(limit(request));
         long bytes = 0;
         int maxRecordBytes = 0;
         while (!isFinished()) {
@@ -99,7 +99,9 @@ public final class RangeScan {
 
     /** Like {@link #next}, but returns the page as the repeated protobuf field with this number. */
     byte[] nextEncoded(int field, long maxBytes) {
-        var page = isAsStored() ? pages.nextEncoded(field, limit(request), maxBytes) : encode(field, next(maxBytes));
+        var page = isAsStored(request)
+                ? pages.nextEncoded(field, limit(request), maxBytes)
+                : encode(field, next(maxBytes));
         unsentBytes -= page.length;
         boolean continues = !isFinished() && (page.length > 0 || hasFilters(request));
         Invariant.check(
@@ -115,7 +117,7 @@ public final class RangeScan {
         });
     }
 
-    private boolean isAsStored() {
+    static boolean isAsStored(RangeRequest request) {
         return isByKey(request) && !hasFilters(request) && !request.getKeysOnly() && !request.getCountOnly();
     }
 

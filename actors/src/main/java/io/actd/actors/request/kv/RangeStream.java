@@ -69,7 +69,8 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
                     maxBytes);
             return new PullSource.Cursor<>(pages::next, () -> call.releaseWhenSent(pages::close));
         };
-        return PullSource.of(() -> CompletableFuture.supplyAsync(open, member.listExecutor()), member.listExecutor())
+        var reads = call.executor(Work.CHUNK);
+        return PullSource.of(() -> CompletableFuture.supplyAsync(open, reads), reads)
                 .map(page -> ResponseBody.of(
                         RangeStreamResponse.newBuilder().setRangeResponse(page).build()));
     }

@@ -10,6 +10,7 @@ import io.actd.actors.request.Shared;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.persistence.operation.Operation;
 import io.actd.protocol.EtcdError;
 import java.lang.ref.SoftReference;
 import java.util.Map;
@@ -60,7 +61,7 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
                 new Cursor(format),
                 cursor -> CompletableFuture.supplyAsync(
                         () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
-                        call.member().listExecutor()));
+                        call.executor(Operation.Work.CHUNK)));
     }
 
     /** How far one response is sent. One thread at a time. */

@@ -9,6 +9,7 @@ import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
+import io.actd.persistence.operation.Operation;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
@@ -18,8 +19,10 @@ import io.actd.protocol.api.WatchResponse;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -173,6 +176,11 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         @Override
         public void fail(EtcdError error) {
             onFailed.invoke(new RpcException(error));
+        }
+
+        @Override
+        public Optional<Executor> executor() {
+            return Optional.of(call.executor(Operation.Work.CHUNK));
         }
 
         private void acknowledge() {

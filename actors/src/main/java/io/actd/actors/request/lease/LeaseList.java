@@ -73,7 +73,7 @@ public record LeaseList(LeaseListRequest request) implements Procedure {
                 answered.complete(true);
             });
         }
-        return answered.thenApplyAsync(all -> withTtls(page, ttls), member.listExecutor());
+        return answered.thenApplyAsync(all -> withTtls(page, ttls), call.executor(Work.CHUNK));
     }
 
     /** Omits the leases that the leader no longer has (spec L-16). */

@@ -30,7 +30,7 @@ public record ElectionLeader(LeaderRequest request, boolean required) implements
 
     @Override
     public Cost cost(State state) {
-        return WaitQueues.isShort(request.getName(), state) ? Cost.LOOKUP : Cost.SCAN;
+        return WaitQueues.isShort(request.getName(), state) ? Cost.READ : Cost.PAGE;
     }
 
     @Override

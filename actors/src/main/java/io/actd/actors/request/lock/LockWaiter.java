@@ -6,6 +6,7 @@ import io.actd.actors.request.CallBudget;
 import io.actd.actors.request.RpcException;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.AuthInfo;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.state.kv.Txn;
 import io.actd.protocol.EtcdError;
@@ -99,8 +100,7 @@ final class LockWaiter {
     private CompletionStage<Acquired> waitInQueue(QueueEntry entry) {
         if (WaitQueues.isShort(name, call.state())) return waitForPredecessor(entry, false);
         return CompletableFuture.completedStage(entry)
-                .thenComposeAsync(
-                        same -> waitForPredecessor(entry, false), call.member().blockingExecutor());
+                .thenComposeAsync(same -> waitForPredecessor(entry, false), call.executor(Operation.Work.CHUNK));
     }
 
     /** Returns the command that creates the key of a lease in the queue, or reads it if it exists. */
@@ -138,9 +138,7 @@ final class LockWaiter {
         if (predecessor != null) {
             return watchPredecessor(entry, predecessor)
                     .deletion()
-                    .thenComposeAsync(
-                            deleted -> waitForPredecessor(entry, true),
-                            call.member().blockingExecutor());
+                    .thenComposeAsync(deleted -> waitForPredecessor(entry, true), call.executor(Operation.Work.CHUNK));
         }
         return waited
                 ? call.executeAs(

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It does not
- * block writes, Raft or other reads: it reads one flushed state on the blocking executor.
+ * block writes, Raft or other reads: it reads one flushed state as bulk work.
  */
 public record SnapshotDownload(SnapshotRequest request) implements StreamOperation {
     /** Chunks read per task, to limit thread handoffs. */
@@ -65,8 +65,8 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
         call.releaseWhenSent(memory::close);
         var flushed = new CompletableFuture<Done>();
         member.afterFlush(() -> flushed.complete(Done.getInstance()));
-        var reads = member.blockingExecutor();
-        return PullSource.of(() -> flushed.thenApplyAsync(done -> cursor(member), reads), reads)
+        var reads = call.executor(Work.CHUNK);
+        return PullSource.of(() -> flushed.thenApplyAsync(done -> cursor(member), call.executor(Work.SCAN)), reads)
                 .mapConcat(chunks -> chunks);
     }
 

@@ -42,10 +42,8 @@ public record ReadOnlyTxn(TxnRequest request) implements Query {
     /** Only the compares count, because the ranges are read while the response is sent. */
     @Override
     public Cost cost(State state) {
-        var present = ReadRevision.of(state.store().revision());
-        var reads = request.getCompareList().stream()
-                .map(compare -> DeferredResponse.Read.previous(compare.getKey(), compare.getRangeEnd(), present));
-        return DeferredResponse.isSmall(state.store(), reads.toList()) ? Cost.LOOKUP : Cost.PAGE;
+        if (request.getCompareCount() == 0) return Cost.LOOKUP;
+        return CompareEvaluator.isShort(request, state.store()) ? Cost.READ : Cost.PAGE;
     }
 
     @Override

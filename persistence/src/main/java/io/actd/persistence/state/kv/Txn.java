@@ -95,7 +95,8 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     @Override
     public Cost cost(State state) {
         var txn = withFinalKeys(0); // the size of a sequential key is the same at any revision
-        return KvWriter.cost(options, sum(txn, Put::spaceBytes), sum(txn, put -> Put.heapBytes(put, options)));
+        var cost = KvWriter.cost(options, sum(txn, Put::spaceBytes), sum(txn, put -> Put.heapBytes(put, options)));
+        return CompareEvaluator.isShort(request, state.store()) ? cost : cost.with(Work.PAGE);
     }
 
     /** Sums over the puts of the more expensive branch. */

@@ -103,6 +103,7 @@ public final class SimulatedSystem {
                           actor.provider = local
                           scheduler.implementation = "%s"
                         }
+                        actd.scheduler.cpus = 2
                         actd.wal-journal {
                           event-adapters.tap = "%s"
                           event-adapter-bindings."%s" = tap

@@ -1,0 +1,114 @@
+package io.actd.actors.scheduler;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.operation.Operation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Admits the commands of clients to the Raft log. Small, large and long commands each have their own share of it. The member's own commands,
+ * such as the expiry of a lease, need no admission. Thread-safe.
+ */
+public final class LogAdmission {
+    private static final long LARGE_COST = 64 << 10;
+    private static final long MAX_LARGE_BYTES = 2 << 20;
+
+    private final ReadApi member;
+    private final Clock clock;
+    private final LogWindow window;
+    private final FairSemaphore small;
+    private final FairSemaphore large;
+    /** Commands that take long to apply, one at a time. */
+    private final FairSemaphore bulk;
+
+    LogAdmission(ReadApi member, Executor executor, Clock clock) {
+        this.member = member;
+        this.clock = clock;
+        // The leader accepts this much from all members together.
+        var memory = member.memory().of(MemoryBudgets.Budget.PROPOSALS);
+        this.window = new LogWindow(memory.limitBytes() / 8, clock);
+        this.small = new FairSemaphore(window::hasRoom, executor, clock);
+        this.large =
+                new FairSemaphore(used -> used <= Math.min(MAX_LARGE_BYTES, memory.limitBytes() / 16), executor, clock);
+        this.bulk = new FairSemaphore(used -> used == 0, executor, clock);
+    }
+
+    /**
+     * Runs {@code propose} when it is the command's turn: at once if the log has room. Its permit is released when the returned future
+     * completes, at the latest. That fails with {@link OverloadException} if the turn does not come in time.
+     *
+     * @param bytes the size of the command
+     * @param isLong whether applying it takes more time than its size suggests
+     */
+    public <T> CompletableFuture<T> admit(
+            Requester requester, long bytes, boolean isLong, Function<Permit, CompletableFuture<T>> propose) {
+        long cost = LogWindow.COMMAND_COST + bytes;
+        var share = isLong ? bulk : cost > LARGE_COST ? large : small;
+        if (share.tryAcquire(cost)) return new Permit(requester, share, cost).run(propose);
+        return share.acquire(requester, requester.flow(), cost, cost, true)
+                .thenCompose(turn -> new Permit(requester, share, cost).run(propose));
+    }
+
+    int waiting(Operation.Priority priority) {
+        return small.waiting(priority) + large.waiting(priority) + bulk.waiting(priority);
+    }
+
+    /** The place of one command in the log. */
+    public final class Permit {
+        private final Requester requester;
+        private final FairSemaphore share;
+        private final long cost;
+        private final long startNanos = clock.nanoTime();
+        private final long startIndex = member.state().appliedIndex();
+        /** The steps of a command follow each other, so it needs no lock. */
+        private boolean released;
+
+        private Permit(Requester requester, FairSemaphore share, long cost) {
+            this.requester = requester;
+            this.share = share;
+            this.cost = cost;
+        }
+
+        private <T> CompletableFuture<T> run(Function<Permit, CompletableFuture<T>> propose) {
+            CompletableFuture<T> response;
+            try {
+                response = propose.apply(this);
+            } catch (RuntimeException | StackOverflowError e) {
+                response = CompletableFuture.failedFuture(e);
+            }
+            response.handle((value, failure) -> release(false));
+            return response;
+        }
+
+        /**
+         * Lets the next command in. Returns how long the permit was held, in nanoseconds; 0 if it was released before.
+         *
+         * @param succeeded whether the command has certainly gone through the log, so that its latency counts
+         */
+        public long release(boolean succeeded) {
+            if (released) return 0;
+            released = true;
+            long now = clock.nanoTime();
+            long heldNanos = now - startNanos;
+            long entries = member.state().appliedIndex() - startIndex;
+            if (share == small && succeeded)
+                window.onApplied(
+                        cost,
+                        startNanos,
+                        now,
+                        entries
+                                / Math.max(
+                                        1, member.state().membership().voters().size()));
+            if (share == bulk) bulk.charge(requester::flow, heldNanos);
+            // While others write too, they get the applier for as long as this command had it.
+            if (share == bulk && Math.max(entries, member.status().commitIndex() - startIndex) > 1)
+                clock.schedule(Duration.ofNanos(heldNanos), () -> bulk.release(cost));
+            else share.release(cost);
+            return heldNanos;
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package io.actd.actors.scheduler;
+
+/** The call on whose behalf a task waits. The methods are called only if it has to wait, on any thread, and must be quick. */
+public interface Requester {
+    Flow flow();
+
+    /** Returns the time until the client's deadline; {@link Long#MAX_VALUE} if there is none. */
+    long remainingNanos();
+
+    /** Returns whether nobody waits for the response any more. */
+    boolean isAbandoned();
+
+    /** Records how long a task has been queued. */
+    void onDequeued(long waitedNanos);
+}

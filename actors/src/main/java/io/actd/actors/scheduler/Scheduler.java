@@ -1,0 +1,75 @@
+package io.actd.actors.scheduler;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.persistence.operation.Operation;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/**
+ * The resources for which the calls of one member queue: the Raft log, and a pool for each kind of {@link Operation.Work}, so that a short
+ * read never waits for a long one. Nothing queues while its resource has room. Thread-safe.
+ */
+public final class Scheduler {
+    private final LogAdmission log;
+    private final Map<Operation.Work, ReadPool> pools = new EnumMap<>(Operation.Work.class);
+
+    /** Creates the scheduler from the settings in {@code actd.scheduler}. */
+    public Scheduler(ActorSystem<?> system, ReadApi member) {
+        var clock = member.state().current().clock();
+        int configured = system.settings().config().getInt("actd.scheduler.cpus");
+        int cpus = Math.min(configured > 0 ? configured : Runtime.getRuntime().availableProcessors(), 8);
+        var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
+        var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
+        log = new LogAdmission(member, system.dispatchers().lookup(clientDispatcher()), clock);
+        pools.put(Operation.Work.READ, new ReadPool(2 * cpus, records, clock));
+        pools.put(Operation.Work.CHUNK, new ReadPool(cpus, lists, clock));
+        pools.put(Operation.Work.PAGE, new ReadPool(Math.max(1, cpus / 2), member.blockingExecutor(), clock));
+        pools.put(Operation.Work.SCAN, new ReadPool(1, member.blockingExecutor(), clock));
+    }
+
+    /** Returns the dispatcher for the non-blocking work of clients, which must not delay Raft. */
+    public static DispatcherSelector clientDispatcher() {
+        return DispatcherSelector.fromConfig("actd.client-dispatcher");
+    }
+
+    public LogAdmission log() {
+        return log;
+    }
+
+    /** Runs work other than a lookup in its turn. The future fails with {@link OverloadException} if that does not come in time. */
+    public <T> CompletableFuture<T> submit(Requester requester, Operation.Work work, Supplier<T> task) {
+        return pool(work).submit(requester, task);
+    }
+
+    /**
+     * Returns the executor for the later steps of a call, which rejects nothing. A call should have one task at a time. The chunks of a large
+     * response are bulk work, whatever the class of its request.
+     */
+    public Executor executor(Requester requester, Operation.Work work) {
+        Supplier<Flow> flow = () -> {
+            var own = requester.flow();
+            return work == Operation.Work.CHUNK
+                    ? new Flow(Operation.Priority.BULK, own.client(), own.connection())
+                    : own;
+        };
+        return task -> pool(work).execute(requester, flow, task);
+    }
+
+    /** Returns how many tasks of a class wait for their turn. */
+    public int waiting(Operation.Priority priority) {
+        return log.waiting(priority)
+                + pools.values().stream()
+                        .mapToInt(pool -> pool.threads.waiting(priority))
+                        .sum();
+    }
+
+    private ReadPool pool(Operation.Work work) {
+        return Objects.requireNonNull(pools.get(work), "a lookup needs no pool");
+    }
+}

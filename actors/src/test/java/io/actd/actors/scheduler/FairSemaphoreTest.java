@@ -1,0 +1,99 @@
+package io.actd.actors.scheduler;
+
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.operation.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FairSemaphoreTest {
+    private final VirtualClock clock = new VirtualClock();
+    private final FairSemaphore semaphore = new FairSemaphore(used -> used < 1, Runnable::run, clock);
+    private boolean gone;
+
+    @BeforeEach
+    void takeThePermit() {
+        assertTrue(semaphore.tryAcquire(1));
+    }
+
+    private CompletableFuture<?> acquire(String user, int timeoutSeconds, boolean rejectable) {
+        long deadline = clock.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        var requester = new Requester() {
+
+            @Override
+            public Flow flow() {
+                return FairQueueTest.flow(user, 0);
+            }
+
+            @Override
+            public long remainingNanos() {
+                return timeoutSeconds == 0 ? Long.MAX_VALUE : deadline - clock.nanoTime();
+            }
+
+            @Override
+            public boolean isAbandoned() {
+                return gone;
+            }
+
+            @Override
+            public void onDequeued(long waitedNanos) {}
+        };
+        return semaphore.acquire(requester, requester.flow(), 1, 1, rejectable);
+    }
+
+    @Test
+    void burstDuringAPause_isQueued() {
+        var turns = new ArrayList<CompletableFuture<?>>();
+        for (int i = 0; i < 4000; i++) {
+            turns.add(acquire("a", 5, true));
+            clock.advance(Duration.ofMillis(1));
+        }
+        for (var turn : turns) {
+            assertFalse(turn.isDone());
+            semaphore.release(1);
+            assertEquals(Future.State.SUCCESS, turn.state());
+        }
+    }
+
+    @Test
+    void deadlineCannotBeMet_rejectsAtOnceButOnlyThatFlow() {
+        for (int i = 0; i < 100; i++) acquire("a", 0, true);
+        for (int i = 0; i < 3; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            semaphore.release(1);
+        }
+        var rejection = (OverloadException) acquire("a", 5, true).exceptionNow();
+        assertEquals(Duration.ofSeconds(2), rejection.retryAfter());
+        assertFalse(acquire("b", 5, true).isDone());
+    }
+
+    @Test
+    void clientHasGone_waitersAreDroppedWithoutTakingPermits() {
+        var swept = acquire("a", 0, true);
+        gone = true;
+        clock.advance(FairSemaphore.SWEEP_INTERVAL);
+        assertTrue(swept.isCompletedExceptionally());
+        var reached = acquire("a", 0, true);
+        semaphore.release(1);
+        assertTrue(reached.isCompletedExceptionally());
+        assertEquals(0, semaphore.waiting(Operation.Priority.NORMAL));
+        assertTrue(semaphore.tryAcquire(1));
+    }
+
+    @Test
+    void noDeadline_waitIsBoundedUnlessTheResponseHasBegun() {
+        var request = acquire("a", 0, true);
+        var chunk = acquire("a", 0, false);
+        clock.advance(FairSemaphore.SWEEP_INTERVAL.plusNanos(FairSemaphore.MAX_WAIT_NANOS));
+        assertTrue(request.isCompletedExceptionally());
+        assertFalse(chunk.isDone());
+    }
+}

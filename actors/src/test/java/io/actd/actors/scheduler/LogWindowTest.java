@@ -1,0 +1,91 @@
+package io.actd.actors.scheduler;
+
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Three members with unlimited demand share a log that has a fixed delay, and takes a fixed time for each command. */
+class LogWindowTest {
+    private final VirtualClock clock = new VirtualClock();
+    private final List<Member> members = List.of(new Member(), new Member(), new Member());
+    private long delayNanos;
+    private long serviceNanos;
+    private long busyUntil;
+    private long applied;
+    private long maxLatency;
+
+    private final class Member {
+        final LogWindow window = new LogWindow(Long.MAX_VALUE, clock);
+        long used;
+
+        void fill() {
+            for (; window.hasRoom(used); used += LogWindow.COMMAND_COST) {
+                long start = clock.nanoTime();
+                long before = applied;
+                busyUntil = Math.max(busyUntil, start) + serviceNanos;
+                clock.schedule(Duration.ofNanos(busyUntil + delayNanos - start), () -> {
+                    window.onApplied(LogWindow.COMMAND_COST, start, clock.nanoTime(), (++applied - before) / 3);
+                    maxLatency = Math.max(maxLatency, clock.nanoTime() - start);
+                    used -= LogWindow.COMMAND_COST;
+                    fill();
+                });
+            }
+        }
+    }
+
+    private void run(int delayMillis, int commandsPerSecond, int seconds) {
+        delayNanos = delayMillis * 1_000_000L;
+        serviceNanos = 1_000_000_000L / commandsPerSecond;
+        members.forEach(Member::fill);
+        clock.advance(Duration.ofSeconds(seconds));
+    }
+
+    private void assertServes(double minUtilization, int maxMillis) {
+        long before = applied;
+        maxLatency = 0;
+        clock.advance(Duration.ofSeconds(30));
+        double utilization = (applied - before) * serviceNanos / 30e9;
+        assertTrue(
+                utilization >= minUtilization && maxLatency <= maxMillis * 1_000_000L,
+                utilization + " of the capacity, in " + maxLatency + " ns");
+    }
+
+    @Test
+    void closeMembers_logStaysShortAndBusy() {
+        run(1, 10_000, 5);
+        assertServes(0.99, 30);
+    }
+
+    @Test
+    void distantMembers_windowCoversTheRoundTrip() {
+        run(100, 10_000, 3);
+        assertServes(0.99, 300);
+    }
+
+    @Test
+    void diskBecomesSlow_throughputRecovers() {
+        run(1, 10_000, 2);
+        run(50, 10_000, 5);
+        assertServes(0.7, 150);
+    }
+
+    @Test
+    void membersWarmUpUnderLoad_logBecomesShort() {
+        run(1, 500, 5);
+        run(1, 10_000, 40);
+        assertServes(0.99, 30);
+    }
+
+    @Test
+    void nothingIsApplied_admitsTheWaitingCommandsSoThatTheyTimeOut() {
+        var window = members.getFirst().window;
+        assertFalse(window.hasRoom(LogWindow.MAX_COST - 1));
+        clock.advance(Duration.ofNanos(LogWindow.STALL_NANOS).plusMillis(1));
+        assertTrue(window.hasRoom(LogWindow.MAX_COST - 1));
+        assertFalse(window.hasRoom(LogWindow.MAX_COST));
+    }
+}

@@ -1,0 +1,148 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.TestServer.await;
+import static io.actd.grpc.TestServer.bytes;
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.operation.Operation.Priority;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.ClientCalls;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The order in which a member serves requests while its log or its disk is busy. */
+class SchedulingTest {
+    private static final int FLOOD = 300;
+    private static final PutRequest PUT =
+            PutRequest.newBuilder().setKey(bytes("k")).build();
+
+    @TempDir
+    Path dir;
+
+    private final BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
+    private FaultInjectingMember member;
+    private TestServer server;
+    private ManagedChannel flooder;
+
+    @AfterEach
+    void stop() throws Exception {
+        if (flooder != null) flooder.shutdownNow();
+        server.close();
+    }
+
+    private static <R extends Message> Future<R> send(ManagedChannel channel, String method, Message request, R type) {
+        return ClientCalls.futureUnaryCall(
+                channel.newCall(TestServer.unary("etcdserverpb." + method, request, type), CallOptions.DEFAULT),
+                request);
+    }
+
+    private int waiting(Priority priority) {
+        return server.processor().scheduler().waiting(priority);
+    }
+
+    /** Sends puts that each fill their share of a log which applies nothing. */
+    private List<Future<PutResponse>> flood() throws Exception {
+        server = TestServer.start(
+                dir,
+                TestApiConfig.defaults("3.6.0"),
+                ApiMetrics.NONE,
+                0,
+                api -> member = new FaultInjectingMember(api));
+        member.heldProposals = held;
+        flooder = server.newChannel();
+        var put = PUT.toBuilder().setValue(bytes("v".repeat(64 << 10))).build();
+        var puts = Stream.generate(() -> send(flooder, "KV/Put", put, PutResponse.getDefaultInstance()))
+                .limit(FLOOD)
+                .toList();
+        await("all have arrived", () -> held.size() + waiting(Priority.NORMAL) == FLOOD);
+        assertTrue(held.size() < FLOOD / 4);
+        return puts;
+    }
+
+    private void resume() {
+        member.heldProposals = null;
+        held.forEach(Runnable::run);
+    }
+
+    @Test
+    void floodOfPuts_isQueuedAndOvertakenByAnotherConnection() throws Exception {
+        var puts = flood();
+        var same = PUT.toBuilder().setValue(bytes("w".repeat(64 << 10))).build();
+        var victim = send(server.channel(), "KV/Put", same, PutResponse.getDefaultInstance());
+        await("it has arrived", () -> held.size() + waiting(Priority.NORMAL) == FLOOD + 1);
+        resume();
+        assertTrue(victim.get().getHeader().getRevision() <= 1 + held.size() + 2);
+        for (var put : puts) put.get();
+    }
+
+    @Test
+    void floodOfLargePuts_smallCommandsDoNotWait() throws Exception {
+        flood();
+        member.heldProposals = null;
+        assertEquals(2, new TestCalls(server).put(PUT).getHeader().getRevision());
+        assertEquals(60, new TestCalls(server).grant(60, 0).getTTL());
+    }
+
+    @Test
+    void clientGoes_itsQueuedPutsAreNotExecuted() throws Exception {
+        flood();
+        flooder.shutdownNow();
+        await("they are dropped", () -> waiting(Priority.NORMAL) == 0);
+        resume();
+        assertEquals(
+                1 + held.size() + 1, new TestCalls(server).put(PUT).getHeader().getRevision());
+    }
+
+    @Test
+    void allReadThreadsBlocked_uncachedReadsWaitAndWritesGoOn() throws Exception {
+        server = TestServer.start(dir, MemoryBudgets.ofHeap(1 << 30).withLimit(MemoryBudgets.Budget.CACHE, 0));
+        new TestCalls(server).put("k", "old");
+        var disk = new CompletableFuture<Void>();
+        var threads = server.system().dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
+        var reads = new ArrayList<Future<?>>();
+        try {
+            for (int i = 0; i < 16; i++) threads.execute(disk::join);
+            for (int i = 0; i < 50; i++) {
+                var get = RangeRequest.newBuilder().setKey(bytes("k")).setSerializable(i % 2 == 0);
+                var compare =
+                        TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(bytes("k")));
+                reads.add(send(server.channel(), "KV/Range", get.build(), RangeResponse.getDefaultInstance()));
+                reads.add(send(server.channel(), "KV/Txn", compare.build(), TxnResponse.getDefaultInstance()));
+                reads.add(send(
+                        server.channel(),
+                        "KV/Put",
+                        PUT.toBuilder().setPrevKv(true).build(),
+                        PutResponse.getDefaultInstance()));
+            }
+            await("all wait for the pool", () -> waiting(Priority.NORMAL) >= reads.size() - 16);
+            new TestCalls(server).put("other", "v");
+            assertTrue(reads.stream().noneMatch(Future::isDone));
+        } finally {
+            disk.complete(null);
+        }
+        for (var read : reads) read.get();
+    }
+}
