@@ -34,15 +34,17 @@ import org.slf4j.event.Level;
 
 /** The entry point of {@code bin/actd}. Exit statuses and startup output follow spec operations.md §1. */
 public final class Main {
-    private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final int CANNOT_START = 1;
     private static final int USAGE_ERROR = 2;
     /** Not an exit status: the member is running, and the process must stay alive. */
     private static final int RUNNING = -1;
 
-    private static final MemberProcess PROCESS = new MemberProcess();
-
     private Main() {}
+
+    /** Not a constant, because Logback may print to {@code System.out} as it starts, which must be redirected by then. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(Main.class);
+    }
 
     /** Starts a member. Exits with status 2 on a usage error, and with 1 if the member cannot start. */
     public static void main(String[] args) {
@@ -57,8 +59,10 @@ public final class Main {
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // An invariant violation exits the process from any thread, so no stream or future can swallow it.
         Invariant.setViolationHandler(
-                violation -> PROCESS.onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
-        var status = run(List.of(args), System.getenv(), System.out, System.err);
+                violation -> new MemberProcess().onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
+        var out = System.out; // --help waits for its reader
+        Logging.redirectStandardStreams();
+        var status = run(List.of(args), System.getenv(), out, System.err);
         if (status != RUNNING) System.exit(status);
         HeapShrinker.start();
     }
@@ -73,23 +77,23 @@ public final class Main {
             err.print(HelpText.USAGE);
             return USAGE_ERROR;
         } catch (ConfigException e) {
-            log.atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
+            log().atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
             Logging.printExitReason(err, Level.WARN, String.valueOf(e.getMessage()));
         } catch (ShadowedVariableException e) {
-            log.atError()
+            log().atError()
                     .addMarker(LogLevels.FATAL)
                     .addKeyValue("environment-variable", e.variable())
                     .log(e.getMessage());
             Logging.printExitReason(err, Level.ERROR, e.getMessage() + ": " + e.variable());
         } catch (StartupException e) {
-            log.atError()
+            log().atError()
                     .addMarker(LogLevels.FATAL)
                     .addKeyValue("error", e.getMessage())
                     .log("discovery failed");
             Logging.printExitReason(err, Level.ERROR, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             // Threads that have already started would keep the process alive without a member.
-            log.atError().addMarker(LogLevels.FATAL).setCause(e).log("failed to start member");
+            log().atError().addMarker(LogLevels.FATAL).setCause(e).log("failed to start member");
             Logging.printExitReason(err, Level.ERROR, "failed to start member: " + e);
         }
         return CANNOT_START;
@@ -109,12 +113,13 @@ public final class Main {
         }
         if (commandLine.bool("help") || commandLine.bool("h")) {
             err.print(HelpText.USAGE);
+            Logging.flush();
             out.print(HelpText.flags(table));
             return 0;
         }
         var settings = applyFileOrEnvironment(table, commandLine, environment);
         configureLog(LogSettings.from(settings));
-        log.atInfo().addKeyValue("args", args).log("Running: ");
+        log().atInfo().addKeyValue("args", args).log("Running: ");
         ConfigValidator.check(settings);
         var config = NodeConfig.of(settings);
         var failpoints = new Failpoints();
@@ -124,7 +129,7 @@ public final class Main {
                     .orElseThrow(() -> new ConfigException(
                             "ACTD_FAILPOINTS needs the test jar of actd-persistence in ACTD_CLASSPATH"))
                     .arm(failpoints);
-        Node.start(config, failpoints, PROCESS);
+        Node.start(config, failpoints, new MemberProcess());
         Systemd.notifyReady();
         return RUNNING;
     }
@@ -136,7 +141,7 @@ public final class Main {
                 ? commandLine.text("config-file")
                 : environment.getOrDefault("ETCD_CONFIG_FILE", "");
         if (!file.isEmpty()) {
-            log.atInfo()
+            log().atInfo()
                     .addKeyValue("path", file)
                     .log("loaded server configuration, other configuration command line flags and environment "
                             + "variables will be ignored if provided");

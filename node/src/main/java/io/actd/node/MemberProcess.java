@@ -38,6 +38,7 @@ final class MemberProcess implements HostProcess {
                 .addKeyValue("exit-status", exit.status())
                 .log("exiting the process");
         Logging.printExitReason(System.err, Level.ERROR, reason);
+        Logging.close();
         Runtime.getRuntime().halt(exit.status());
     }
 }

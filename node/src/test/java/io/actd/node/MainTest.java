@@ -42,7 +42,9 @@ class MainTest {
     }
 
     private int run(Map<String, String> environment, String... args) {
-        return Main.run(List.of(args), environment, stream(out), stream(err));
+        int status = Main.run(List.of(args), environment, stream(out), stream(err));
+        Logging.flush();
+        return status;
     }
 
     /** Runs with the log in a file. */

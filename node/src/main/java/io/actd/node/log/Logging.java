@@ -4,23 +4,57 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.KeyValuePair;
 
-/** Configures logback programmatically for the standalone server. No XML is read. */
+/** Configures logback programmatically for the standalone server. No XML is read, and no {@link LogOutput} blocks. */
 public final class Logging {
+    private static final LogOutput STDERR = standard("stderr", FileDescriptor.err);
+    private static final LogOutput STDOUT = standard("stdout", FileDescriptor.out);
+
     private static volatile LogSettings current = LogSettings.DEFAULT;
+    private static volatile List<LogOutput> files = List.of();
 
     private Logging() {}
+
+    /**
+     * Makes {@code System.out} and {@code System.err} non-blocking too, because libraries and the handler of uncaught exceptions
+     * print to them, and lets {@code System.exit} call {@link #close}.
+     */
+    public static void redirectStandardStreams() {
+        System.setOut(new PrintStream(keptOpen(STDOUT), false, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(keptOpen(STDERR), false, StandardCharsets.UTF_8));
+        Runtime.getRuntime().addShutdownHook(new Thread(Logging::close, "actd-log-close"));
+    }
+
+    /** Waits until the queued lines are written, for at most a second for each output. */
+    public static void flush() {
+        outputs().forEach(LogOutput::awaitWritten);
+    }
+
+    /** Writes the last lines before the process exits, waiting for at most two seconds for each output. Later lines are dropped. */
+    public static void close() {
+        outputs().forEach(LogOutput::close);
+    }
+
+    private static Stream<LogOutput> outputs() {
+        return Stream.concat(Stream.of(STDERR, STDOUT), files.stream());
+    }
 
     /** Installs the default format; call it before anything is logged. {@link #configure} later applies the flags. */
     public static void initialize() {
@@ -53,6 +87,10 @@ public final class Logging {
         }
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
+        files = streams.values().stream()
+                .filter(LogOutput.class::isInstance)
+                .map(LogOutput.class::cast)
+                .toList();
         root.setLevel(LogLevels.threshold(settings.level()));
         // Pekko's lines matter only when something is wrong. At INFO, Netty logs each frame that a client sends on a
         // reset stream.
@@ -84,22 +122,47 @@ public final class Logging {
 
     private static OutputStream open(String output, LogSettings settings) throws IOException {
         return switch (output) {
-            case "default", "stderr", LogSettings.JOURNAL -> new StandardStream(FileDescriptor.err);
-            case "stdout" -> new StandardStream(FileDescriptor.out);
-            default ->
-                settings.rotation().isPresent()
-                        ? new RotatingFile(Path.of(output), settings.rotation().get())
-                        : new FileOutputStream(output, true);
+            case "default", "stderr", LogSettings.JOURNAL -> keptOpen(STDERR);
+            case "stdout" -> keptOpen(STDOUT);
+            default -> {
+                var rotation = settings.rotation();
+                var file = LogOutput.start(
+                        () -> rotation.isPresent()
+                                ? new RotatingFile(Path.of(output), rotation.get())
+                                : new FileOutputStream(output, true),
+                        lines -> notice(output, lines));
+                file.checkOpen();
+                yield file;
+            }
         };
     }
 
-    /** Stays open when an appender is replaced. */
-    private static final class StandardStream extends FileOutputStream {
-        StandardStream(FileDescriptor descriptor) {
-            super(descriptor);
-        }
+    private static LogOutput standard(String name, FileDescriptor descriptor) {
+        return LogOutput.start(() -> keptOpen(new FileOutputStream(descriptor)), lines -> notice(name, lines));
+    }
 
-        @Override
-        public void close() {}
+    /** Formats the warning about dropped lines, which is written at any log level. */
+    private static String notice(String output, long lines) {
+        var event = new LoggingEvent();
+        event.setLoggerName(Logging.class.getName());
+        event.setLevel(Level.WARN);
+        event.setInstant(Instant.now());
+        event.setMessage("dropped log lines; the output was blocked or too slow");
+        event.addKeyValuePair(new KeyValuePair("lines", lines));
+        boolean journal = output.equals("stderr") && current.outputs().contains(LogSettings.JOURNAL);
+        return new LogLayout(current.console(), journal ? LogSettings.JOURNAL : output).doLayout(event);
+    }
+
+    /** The standard streams outlive their appenders, and the JVM itself writes to them. */
+    private static OutputStream keptOpen(OutputStream stream) {
+        return new FilterOutputStream(stream) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 }

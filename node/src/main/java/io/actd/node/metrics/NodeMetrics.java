@@ -6,6 +6,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMetrics;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.log.LogOutput;
 import io.actd.node.tracing.Tracing;
 import io.actd.registry.dns.DnsMetrics;
 import io.actd.registry.health.CheckMetrics;
@@ -42,6 +43,7 @@ public final class NodeMetrics {
                 config.observability().slowUnaryRequest(),
                 tracing);
         gauges = new MemberGauges(registry, config);
+        registry.counter("actd_log_dropped_total", "Log lines dropped.", LogOutput::droppedLines);
         registry.registerProcessMetrics();
         registerGoRuntime();
     }

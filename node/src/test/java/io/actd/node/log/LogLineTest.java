@@ -33,6 +33,11 @@ class LogLineTest {
         return file;
     }
 
+    private static String read(Path file) throws IOException {
+        Logging.flush();
+        return Files.readString(file);
+    }
+
     @AfterEach
     void reset() throws IOException {
         Logging.configure(LogSettings.DEFAULT);
@@ -42,7 +47,7 @@ class LogLineTest {
     void jsonLine_startsWithLevelTsCallerMsg() throws IOException {
         var file = logToFile("info", false);
         log.info("plain \"text\"\n");
-        var line = Files.readString(file);
+        var line = read(file);
         assertTrue(
                 line.matches(
                         "\\{\"level\":\"info\",\"ts\":\"\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}(Z|[+-]\\d{4})\","
@@ -61,7 +66,7 @@ class LogLineTest {
                 .addKeyValue("error", new IllegalStateException("bad"))
                 .log("m");
         assertTrue(
-                Files.readString(file)
+                read(file)
                         .endsWith(
                                 ",\"msg\":\"m\",\"took\":\"1.135796ms\",\"urls\":[\"a\",\"b\"],\"n\":5,\"on\":true,\"error\":\"bad\"}\n"));
     }
@@ -93,7 +98,7 @@ class LogLineTest {
     void consoleFormat_isTabSeparated() throws IOException {
         var file = logToFile("info", true);
         log.atInfo().addKeyValue("a", 1).log("m");
-        var cells = Files.readString(file).strip().split("\t");
+        var cells = read(file).strip().split("\t");
         assertEquals("info", cells[1]);
         assertTrue(cells[2].startsWith("log/LogLineTest.java:"));
         assertEquals("m", cells[3]);
@@ -104,10 +109,10 @@ class LogLineTest {
     void logLevel_filtersLines() throws IOException {
         var file = logToFile("fatal", false);
         log.error("not fatal");
-        assertEquals("", Files.readString(file));
+        assertEquals("", read(file));
         Logging.configure(new LogSettings("debug", false, List.of(file.toString()), Optional.empty()));
         log.debug("seen");
-        assertTrue(Files.readString(file).contains("\"level\":\"debug\""));
+        assertTrue(read(file).contains("\"level\":\"debug\""));
     }
 
     @Test
@@ -119,7 +124,7 @@ class LogLineTest {
         pekko.warn("pekko warn");
         streams.warn("stream warn");
         streams.error("stream error");
-        var text = Files.readString(file);
+        var text = read(file);
         assertEquals(2, text.lines().count(), text);
         assertTrue(text.contains("pekko warn") && text.contains("stream error"), text);
     }
@@ -128,7 +133,7 @@ class LogLineTest {
     void repeatedMessage_isSampled() throws IOException {
         var file = logToFile("info", false);
         for (var i = 0; i < 1000; i++) log.info("flood");
-        var lines = Files.readAllLines(file).size();
+        var lines = read(file).lines().count();
         // The counter is reset if a new second begins during the loop.
         assertTrue(lines >= 100 && lines <= 400, lines + " lines");
     }
