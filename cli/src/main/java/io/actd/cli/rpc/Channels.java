@@ -91,7 +91,8 @@ final class Channels {
 
     /** A channel reveals why it is not connected only in the status of a call. */
     private static IOException failure(ManagedChannel channel) {
-        try (var call = new RpcStream<>(channel, MaintenanceGrpc.getStatusMethod(), Duration.ZERO, new Metadata())) {
+        try (var call = new RpcStream<>(
+                channel, MaintenanceGrpc.getStatusMethod(), Duration.ZERO, Duration.ZERO, new Metadata())) {
             call.send(StatusRequest.getDefaultInstance(), true);
             call.next(TimeUnit.SECONDS.toNanos(1));
             return new IOException("the connection failed");

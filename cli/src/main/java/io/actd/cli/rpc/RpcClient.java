@@ -127,7 +127,7 @@ public final class RpcClient implements AutoCloseable {
         headers.merge(commonHeaders);
         if (token != null) headers.put(key("token"), token);
         for (int i = 0; i < more.length; i += 2) headers.put(key(more[i]), more[i + 1]);
-        return new RpcStream<>(ready, method, timeout, headers);
+        return new RpcStream<>(ready, method, timeout, timeout.isZero() ? settings.callTimeout : timeout, headers);
     }
 
     private static Metadata.Key<String> key(String name) {

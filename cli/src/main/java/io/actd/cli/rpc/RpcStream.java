@@ -1,5 +1,6 @@
 package io.actd.cli.rpc;
 
+import io.actd.protocol.Pushback;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -9,16 +10,32 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A blocking view of one gRPC call. Any thread may send while one thread receives. */
+/**
+ * A blocking view of one gRPC call. Any thread may send while one thread receives. A call with a single request is sent again if
+ * it gets a {@link Pushback} before its first response.
+ */
 public final class RpcStream<Q, R> implements AutoCloseable {
     /** A response, or the status of the call, which may be OK. */
     private record Received<R>(
-            @Nullable R response, @Nullable RpcException status) {}
+            @Nullable R response,
+            @Nullable RpcException status,
+            @Nullable Pushback pushback) {}
 
-    private final ClientCall<Q, R> call;
+    private final Channel channel;
+    private final MethodDescriptor<Q, R> method;
+    private final CallOptions options;
+    private final Metadata headers;
+    private final long retryUntilNanos;
+    private volatile ClientCall<Q, R> call;
+
+    /** The request, as long as it may be sent again. */
+    private volatile @Nullable Q repeatable;
+
+    private int retries;
 
     /** Holds at most one response: the next is requested when the caller takes it. */
     private final BlockingQueue<Received<R>> received = new LinkedBlockingQueue<>();
@@ -30,31 +47,48 @@ public final class RpcStream<Q, R> implements AutoCloseable {
      * Starts a call.
      *
      * @param timeout of the whole call; zero: none
+     * @param retryTimeout the time after which a rejection is final
      */
-    RpcStream(Channel channel, MethodDescriptor<Q, R> method, Duration timeout, Metadata headers) {
-        var options = timeout.isZero() ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadlineAfter(timeout);
-        call = channel.newCall(method, options);
-        call.start(
+    RpcStream(
+            Channel channel, MethodDescriptor<Q, R> method, Duration timeout, Duration retryTimeout, Metadata headers) {
+        this.channel = channel;
+        this.method = method;
+        this.headers = headers;
+        retryUntilNanos = System.nanoTime() + retryTimeout.toNanos();
+        options = timeout.isZero() ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadlineAfter(timeout);
+        call = start();
+    }
+
+    private ClientCall<Q, R> start() {
+        var copy = new Metadata(); // gRPC changes the headers
+        copy.merge(headers);
+        var attempt = channel.newCall(method, options);
+        attempt.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(R response) {
-                        received.add(new Received<>(response, null));
+                        received.add(new Received<>(response, null, null));
                     }
 
                     @Override
                     public void onClose(Status closed, Metadata trailers) {
                         var deadline = options.getDeadline();
                         boolean expired = !closed.isOk() && deadline != null && deadline.isExpired();
-                        received.add(new Received<>(null, expired ? RpcException.timeout() : RpcException.of(closed)));
+                        received.add(new Received<>(
+                                null,
+                                expired ? RpcException.timeout() : RpcException.of(closed),
+                                Pushback.of(closed, trailers).orElse(null)));
                     }
                 },
-                headers);
-        call.request(1);
+                copy);
+        attempt.request(1);
+        return attempt;
     }
 
     /** Sends a request; {@code last} half-closes the call. Does nothing after {@link #close}. */
     public synchronized void send(Q request, boolean last) {
         if (cancelled) return;
+        if (method.getType().clientSendsOneMessage()) repeatable = request;
         call.sendMessage(request);
         if (last) call.halfClose();
     }
@@ -66,16 +100,31 @@ public final class RpcStream<Q, R> implements AutoCloseable {
                 var next = received.poll(timeoutNanos, TimeUnit.NANOSECONDS);
                 if (next == null) throw RpcException.timeout();
                 if (next.response != null) {
+                    repeatable = null;
                     call.request(1);
                     return next.response;
                 }
-                status = next.status;
+                if (next.pushback == null || !retry(next.pushback)) status = next.status;
             }
         } catch (InterruptedException e) {
             throw new RpcException(RpcException.CANCELLED, "interrupted");
         }
         if (status.code() == RpcException.OK) return null;
         throw status;
+    }
+
+    /** Waits, and sends the request again. Returns false if the rejection is final. */
+    private boolean retry(Pushback pushback) throws InterruptedException {
+        var request = repeatable;
+        var delay = pushback.delayNanos(retries++, retryUntilNanos - System.nanoTime(), ThreadLocalRandom.current());
+        if (request == null || delay.isEmpty()) return false;
+        TimeUnit.NANOSECONDS.sleep(delay.getAsLong());
+        synchronized (this) {
+            if (cancelled) return false;
+            call = start();
+            send(request, true);
+            return true;
+        }
     }
 
     /** Cancels the call unless it has completed. */

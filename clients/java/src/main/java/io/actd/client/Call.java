@@ -2,6 +2,7 @@ package io.actd.client;
 
 import io.actd.client.ErrorClassifier.Action;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Pushback;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.LeaseGrpc;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * One request with all its attempts. It completes within its timeout, whatever the servers and the network do.
  *
  * <p>If an attempt was never sent, or a member rejected it before proposing it, the request is retried at the next
- * endpoint. Once it has been sent, the store may have executed it, so it is retried only if it is idempotent or
+ * endpoint; after a {@link Pushback}, with a delay. Once it has been sent, the store may have executed it, so it is retried only if it is idempotent or
  * has a request ID. Only those requests are hedged, that is, also sent to a second endpoint while the first has not responded.
  *
  * <p>The future completes on a network thread: callers must switch threads before they run application code.
@@ -45,7 +47,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         AT_MOST_ONCE
     }
 
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> REQUEST_ID =
@@ -168,8 +170,21 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     private synchronized void backOff() {
+        resumeAfter(INITIAL_BACKOFF_NANOS << Math.min(rounds++, MAX_BACKOFF_SHIFT));
+    }
+
+    /** Without time for another attempt, the call lasts until its deadline, so that a caller's own loop is slowed down too. */
+    private synchronized void backOff(Pushback pushback, Endpoint rejecting) {
+        tried.remove(rejecting);
+        long remainingNanos = deadline - System.nanoTime();
+        resumeAfter(pushback.delayNanos(rounds++, remainingNanos, ThreadLocalRandom.current())
+                .orElse(remainingNanos));
+    }
+
+    private synchronized void resumeAfter(long nanos) {
+        long at = System.nanoTime() + nanos;
+        if (!backingOff || at - resumeAt > 0) resumeAt = at;
         backingOff = true;
-        resumeAt = System.nanoTime() + (INITIAL_BACKOFF_NANOS << Math.min(rounds++, MAX_BACKOFF_SHIFT));
         scheduleTickBy(resumeAt);
     }
 
@@ -353,8 +368,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         return Action.FAIL_OVER;
     }
 
-    private void onAttemptClosed(Attempt attempt, Status status) {
+    private void onAttemptClosed(Attempt attempt, Status status, Metadata trailers) {
+        var pushback = Pushback.of(status, trailers);
         var action = attempt.sent ? ErrorClassifier.classify(status) : Action.FAIL_OVER;
+        if (pushback.isPresent()) action = Action.BACK_OFF;
         boolean last;
         boolean timedOut;
         synchronized (this) {
@@ -385,6 +402,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             case LOGIN -> {
                 calls.authToken().invalidate(attempt.token);
                 tryNextEndpoint();
+            }
+            case BACK_OFF -> {
+                // Another member may have less load, but has the same rate limits.
+                if (EtcdError.TOO_MANY_REQUESTS.text().equals(status.getDescription()))
+                    calls.endpoints().failOver(attempt.endpoint);
+                backOff(pushback.orElseThrow(), attempt.endpoint);
             }
             case FAIL_OVER -> {
                 calls.endpoints().failOver(attempt.endpoint);
@@ -448,7 +471,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 if (method.getType() == MethodType.UNARY) call.halfClose();
             } catch (IllegalStateException e) {
                 // Another thread has cancelled the call. gRPC calls onClose only for calls that were started.
-                if (!started) onAttemptClosed(this, Status.CANCELLED);
+                if (!started) onAttemptClosed(this, Status.CANCELLED, new Metadata());
             }
         }
 
@@ -467,6 +490,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         String reason(Status status) {
             if (abandoned) return endpoint.url + (sent ? ": no response" : ": no connection");
             return endpoint.url + ": " + (sent ? ErrorClassifier.text(status) : endpoint.connectionFailure(status));
+        }
+
+        /** The tracer does not see a stream that the {@link KeepAliveMultiplexer} has opened. */
+        @Override
+        public void onReady() {
+            sent = true;
         }
 
         @Override
@@ -489,7 +518,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 succeed(response);
             } else {
                 onAttemptClosed(
-                        this, status.isOk() ? Status.INTERNAL.withDescription("closed without a response") : status);
+                        this,
+                        status.isOk() ? Status.INTERNAL.withDescription("closed without a response") : status,
+                        trailers);
             }
         }
     }

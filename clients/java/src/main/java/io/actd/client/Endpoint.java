@@ -53,6 +53,7 @@ final class Endpoint {
                         : NettyChannelBuilder.forAddress(url.getHost(), url.getPort()))
                 .directExecutor()
                 .disableRetry()
+                .intercept(new KeepAliveMultiplexer())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .keepAliveTime(KEEP_ALIVE_TIME.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Pushback;
 import io.grpc.Status;
 import java.util.Set;
 
@@ -10,6 +11,8 @@ final class ErrorClassifier {
     enum Action {
         /** The request was not executed: try another endpoint. */
         FAIL_OVER,
+        /** The request was not executed: wait as its {@link Pushback} says. */
+        BACK_OFF,
         /** The request was not executed: log in again. */
         LOGIN,
         /** The store may have executed the request. */
@@ -28,7 +31,6 @@ final class ErrorClassifier {
             "etcdserver: no leader",
             "etcdserver: not leader",
             "etcdserver: rpc not supported for learner",
-            "etcdserver: too many requests",
             "etcdserver: unhealthy cluster",
             "raft proposal dropped");
 
@@ -39,6 +41,7 @@ final class ErrorClassifier {
 
     /** Rejections that precede the lookup of the request ID, and that depend on the member or on the moment. */
     private static final Set<String> NOT_EXECUTED_ERRORS = Set.of(
+            EtcdError.TOO_MANY_REQUESTS.text(),
             EtcdError.NO_SPACE.text(),
             EtcdError.CORRUPT.text(),
             EtcdError.NOT_CAPABLE.text(),

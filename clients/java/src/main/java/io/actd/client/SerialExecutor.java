@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Runs the callbacks of one watch or session in order, and not on network threads. */
+/** Runs callbacks, such as those of one watch or session, in order and one at a time, without holding a lock. */
 final class SerialExecutor {
     private record Task(Runnable work, long bytes) {}
 

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import io.actd.client.ErrorClassifier.Action;
+import io.actd.protocol.Pushback;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * listeners run without the lock.
  */
 final class WatchMultiplexer {
-    private static final long INITIAL_BACKOFF_MILLIS = 20;
-    private static final int MAX_BACKOFF_SHIFT = 6;
+    private static final Pushback NO_HINT = new Pushback(0);
     private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
     private static final long ALL_WATCHES = -1;
 
@@ -158,7 +159,7 @@ final class WatchMultiplexer {
             opening = false;
             var cause = failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
             if (cause instanceof AccessDeniedException denied) failAll(denied);
-            else openLater(String.valueOf(cause == null ? "no token" : cause.getMessage()));
+            else openLater(String.valueOf(cause == null ? "no token" : cause.getMessage()), NO_HINT);
             return;
         }
         opening = false;
@@ -175,12 +176,13 @@ final class WatchMultiplexer {
         all.clear();
     }
 
-    private void openLater(String reason) {
+    private void openLater(String reason, Pushback pushback) {
         for (var watcher : all) watcher.disconnected(reason);
         if (all.isEmpty() || closed) return;
         opening = true;
-        long backoffMillis = INITIAL_BACKOFF_MILLIS << Math.min(failures++, MAX_BACKOFF_SHIFT);
-        timer.schedule(this::reopen, backoffMillis, TimeUnit.MILLISECONDS);
+        long delayNanos = pushback.delayNanos(failures++, Long.MAX_VALUE, ThreadLocalRandom.current())
+                .orElseThrow();
+        timer.schedule(this::reopen, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private synchronized void reopen() {
@@ -338,7 +340,7 @@ final class WatchMultiplexer {
         }
     }
 
-    private synchronized void onStreamClosed(Stream closedStream, Status status) {
+    private synchronized void onStreamClosed(Stream closedStream, Status status, Metadata trailers) {
         if (closedStream != stream) return;
         stream = null;
         for (var watcher : onStream.values()) watcher.onRemovedFromStream();
@@ -352,7 +354,8 @@ final class WatchMultiplexer {
         var endpoint = closedStream.endpoint;
         boolean connected = closedStream.responded || status.getCause() == null;
         openLater(
-                endpoint.url + ": " + (connected ? ErrorClassifier.text(status) : endpoint.connectionFailure(status)));
+                endpoint.url + ": " + (connected ? ErrorClassifier.text(status) : endpoint.connectionFailure(status)),
+                Pushback.of(status, trailers).orElse(NO_HINT));
     }
 
     synchronized void close() {
@@ -424,7 +427,7 @@ final class WatchMultiplexer {
         @Override
         public void onClose(Status status, Metadata trailers) {
             finished = true;
-            onStreamClosed(this, status);
+            onStreamClosed(this, status, trailers);
         }
     }
 }

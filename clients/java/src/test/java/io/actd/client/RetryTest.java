@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.ErrorClassifier.Action;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Pushback;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateResponse;
@@ -39,10 +40,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,11 +65,18 @@ class RetryTest {
     private final Queue<Status> revokeErrors = new ConcurrentLinkedQueue<>();
     private final List<String> revokeIds = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<?> mayRespond = CompletableFuture.completedFuture(null);
+    private volatile String hint = "";
     private Server server;
     private Store client;
 
     private static Status status(EtcdError error) {
         return Status.fromCodeValue(error.code()).withDescription(error.text());
+    }
+
+    private Metadata trailers() {
+        var trailers = new Metadata();
+        if (!hint.isEmpty()) trailers.put(Metadata.Key.of(Pushback.TRAILER, Metadata.ASCII_STRING_MARSHALLER), hint);
+        return trailers;
     }
 
     /** A method that fails with each of the errors in turn, and then succeeds. */
@@ -77,7 +87,7 @@ class RetryTest {
                         ServerCalls.asyncUnaryCall((request, response) -> mayRespond.thenRun(() -> {
                             var error = errors.poll();
                             if (error != null) {
-                                response.onError(error.asException());
+                                response.onError(error.asException(trailers()));
                             } else {
                                 response.onNext(success);
                                 response.onCompleted();
@@ -130,6 +140,47 @@ class RetryTest {
                 "RST_STREAM closed stream. HTTP/2 error code: ENHANCE_YOUR_CALM (Bandwidth exhausted)");
         assertEquals(Action.OUTCOME_UNKNOWN, ErrorClassifier.classify(closed));
         assertEquals(Action.OUTCOME_UNKNOWN, ErrorClassifier.classify(reset));
+    }
+
+    @Test
+    void tooManyRequestsOrErrorWithHint_isRetried() {
+        putErrors.add(status(EtcdError.TOO_MANY_REQUESTS));
+        assertEquals(REVISION, client.put("a", ""));
+        hint = "30";
+        putErrors.add(Status.RESOURCE_EXHAUSTED.withDescription("actd: rate limit exceeded"));
+        assertEquals(REVISION, client.put("a", ""));
+    }
+
+    @Test
+    void hintBeyondTheDeadline_failsAsNotWrittenWithoutAnotherAttempt() {
+        client.put("loads the classes", "");
+        hint = "60000";
+        putErrors.add(status(EtcdError.TOO_MANY_REQUESTS));
+        try (var hurried = Store.connect(client.settings().withTimeout(Duration.ofSeconds(2)))) {
+            var failure = assertThrows(StoreUnavailableException.class, () -> hurried.put("a", ""));
+            assertTrue(failure.getMessage().endsWith("too many requests"), failure.getMessage());
+        }
+    }
+
+    @Test
+    void negativeHint_forbidsARetry() {
+        hint = "-1";
+        putErrors.add(status(EtcdError.TOO_MANY_REQUESTS));
+        assertThrows(StoreException.class, () -> client.put("a", ""));
+    }
+
+    @Test
+    void delaysAfterAHint_areSpreadBetweenItAndTheDeadline() {
+        var random = new Random(1);
+        var millis = IntStream.range(0, 1000)
+                .mapToLong(retries -> new Pushback(400)
+                                .delayNanos(retries, 1_000_000_000, random)
+                                .orElseThrow()
+                        / 1_000_000)
+                .summaryStatistics();
+        assertTrue(
+                millis.getMin() >= 400 && millis.getMin() < 450 && millis.getMax() > 850 && millis.getMax() < 900,
+                millis::toString);
     }
 
     @Test
