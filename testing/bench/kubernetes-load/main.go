@@ -1,5 +1,5 @@
 // Command kubernetes-load sends the requests of a Kubernetes API server through etcd's Go client. KubernetesBenchmark
-// runs it, and measures the server meanwhile.
+// runs it, and measures the server meanwhile. FairnessBenchmark runs it twice at once, as a victim and as an aggressor.
 //
 // It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
 // a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,6 +23,7 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
 )
 
 // How long operations in flight may take to complete after the end of a run.
@@ -43,7 +45,8 @@ type run struct {
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
 	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
-	name := flag.String("workload", "prepare", "prepare, list, stream, watch, consistent-read, update, create or restart")
+	name := flag.String("workload", "prepare", "restart, or one of those in workloads.go")
+	source := flag.String("source", "", "local IP address of the connections")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started")
 	flag.Parse()
@@ -62,7 +65,7 @@ func main() {
 	r.ctx = ctx
 	urls := strings.Split(*endpoints, ",")
 	for i := range *clients {
-		r.clients = append(r.clients, connect(ctx, urls[i%len(urls)], *pki))
+		r.clients = append(r.clients, connect(ctx, urls[i%len(urls)], *pki, *source))
 	}
 	workload(r)
 	r.tasks.Wait()
@@ -76,8 +79,13 @@ func main() {
 }
 
 // connect returns a client when its member serves linearizable reads.
-func connect(ctx context.Context, url, pki string) *clientv3.Client {
+func connect(ctx context.Context, url, pki, source string) *clientv3.Client {
 	config := clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()}
+	if source != "" {
+		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}}
+		dial := func(ctx context.Context, to string) (net.Conn, error) { return dialer.DialContext(ctx, "tcp", to) }
+		config.DialOptions = []grpc.DialOption{grpc.WithContextDialer(dial)}
+	}
 	var err error
 	if pki != "" {
 		config.TLS, err = transport.TLSInfo{

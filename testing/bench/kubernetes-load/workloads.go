@@ -30,6 +30,18 @@ var workloads = map[string]func(*run){
 	"consistent-read": consistentRead,
 	"update":          update,
 	"create":          create,
+
+	"victim":        victim,
+	"lease-objects": leaseObjects,
+	"leases":        holdManyLeases,
+	"none":          (*run).begin,
+	"small-puts":    floodPuts(floodInFlight, smallBytes),
+	"large-puts":    floodPuts(32, 1_000_000),
+	"events":        floodEvents,
+	"lists":         floodLists,
+	"watches":       floodWatches,
+	"undo":          floodUndos,
+	"connections":   floodConnections,
 }
 
 // Values are cut from random bytes, so that a store gains nothing by compressing them.

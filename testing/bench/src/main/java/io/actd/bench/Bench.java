@@ -45,7 +45,8 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--warm-up",
-            description = "seconds of warm-up load per server (default: 20; with --kubernetes 5, before each workload)")
+            description =
+                    "seconds of warm-up load per server (default: 20; with --kubernetes 5 and with --fairness 3, before each workload)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -70,6 +71,15 @@ public final class Bench implements Callable<Integer> {
             description = "measure instead what 50 Go clients notice of a rolling restart of three members (needs Go)")
     private boolean restart;
 
+    @Option(
+            names = "--fairness",
+            description =
+                    "measure instead a modest client beside aggressors, on three members (needs Go). --only selects from none, small-puts, events, lists, watches, undo, connections, large-puts and leases. A full run rewrites its section in testing/bench/RESULTS.md")
+    private boolean fairness;
+
+    @Option(names = "--servers", split = ",", description = "with --fairness: the servers to run (default: actd,etcd)")
+    private List<String> servers = List.of("actd", "etcd");
+
     private final PrintStream out = System.out;
 
     /** Runs the benchmark; see {@code --help}. */
@@ -88,7 +98,11 @@ public final class Bench implements Callable<Integer> {
                 size -> new ServerUnderTest("actd", size, 23790, usesTls(), workDir).start(actd, flags);
         ServerUnderTest.Starter startEtcd =
                 size -> new ServerUnderTest("etcd", size, 23890, usesTls(), workDir).start(etcd, List.of());
-        if (kubernetes || restart) KubernetesBenchmark.buildGenerator();
+        if (kubernetes || restart || fairness) KubernetesBenchmark.buildGenerator();
+        if (fairness) {
+            compareFairness(startActd, startEtcd);
+            return 0;
+        }
         if (restart) {
             RestartBenchmark.compare(startActd, startEtcd, out);
             return 0;
@@ -124,6 +138,24 @@ public final class Bench implements Callable<Integer> {
             }));
         }
         return rows;
+    }
+
+    private void compareFairness(ServerUnderTest.Starter startActd, ServerUnderTest.Starter startEtcd)
+            throws IOException, InterruptedException {
+        var benchmark = new FairnessBenchmark(warmUpOption.orElse(3), secondsOption.orElse(6), only);
+        var report = new FairnessReport(
+                servers.contains("actd") ? benchmark.run(startActd) : FairnessBenchmark.Results.NONE,
+                servers.contains("etcd") ? benchmark.run(startEtcd) : FairnessBenchmark.Results.NONE);
+        var section = String.format(
+                Locale.ROOT,
+                "\nMeasured on %s with %d cores. Each row is one run of %d s, after %d s of warm-up.\n\n%s\n",
+                LocalDate.now(ZoneOffset.UTC),
+                Runtime.getRuntime().availableProcessors(),
+                benchmark.seconds(),
+                benchmark.warmUpSeconds(),
+                report.tables());
+        out.print(section);
+        if (report.isComplete() && flags.isEmpty()) ResultsFile.replaceSection(Path.of(""), "fairness", section);
     }
 
     private boolean usesTls() {

@@ -64,15 +64,14 @@ record Comparison(String workload, Sample ours, Sample theirs) {
     }
 
     private static String cell(Comparison row, ToDoubleFunction<Sample> figure) {
-        return String.format(
-                Locale.ROOT,
-                "%s / %s = **%.2f**",
-                number(figure.applyAsDouble(row.ours())),
-                number(figure.applyAsDouble(row.theirs())),
-                row.ratio(figure));
+        return cell(figure.applyAsDouble(row.ours()), figure.applyAsDouble(row.theirs()));
     }
 
-    private static String number(double value) {
+    static String cell(double ours, double theirs) {
+        return String.format(Locale.ROOT, "%s / %s = **%.2f**", number(ours), number(theirs), ours / theirs);
+    }
+
+    static String number(double value) {
         return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%.0f", value);
     }
 }

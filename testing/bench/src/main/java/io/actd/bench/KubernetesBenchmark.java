@@ -42,11 +42,10 @@ record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds)
         if (go.start().waitFor() != 0) throw new IOException("go build failed");
     }
 
-    static Process startGenerator(ServerUnderTest target, String workload, int clients, String... options)
+    static Process startGenerator(
+            ServerUnderTest target, ServerUnderTest.Members members, String workload, int clients, String... options)
             throws IOException {
-        var urls = target.ports(ServerUnderTest.Members.ALL).stream()
-                .map(target::url)
-                .collect(joining(","));
+        var urls = target.ports(members).stream().map(target::url).collect(joining(","));
         var generator = new ProcessBuilder(
                 GENERATOR.toString(), "-endpoints=" + urls, "-workload=" + workload, "-clients=" + clients);
         generator.command().addAll(List.of(options));
@@ -68,7 +67,12 @@ record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds)
 
     private Sample run(Load load, ServerUnderTest target, int runSeconds) throws IOException, InterruptedException {
         var generator = startGenerator(
-                target, load.workload(), load.clients(), "-pki=" + (target.tls ? pki : ""), "-seconds=" + runSeconds);
+                target,
+                ServerUnderTest.Members.ALL,
+                load.workload(),
+                load.clients(),
+                "-pki=" + (target.tls ? pki : ""),
+                "-seconds=" + runSeconds);
         try (BufferedReader output = generator.inputReader(UTF_8)) {
             output.readLine(); // the clients are connected
             double cpuBefore = target.cpuSeconds();

@@ -15,17 +15,11 @@ record KubernetesReport(int members, String conditions, List<Comparison> rows) {
     /** Writes the chart, and replaces the text between this cluster size's markers, in the source tree at {@code root}. */
     void write(Path root) throws IOException {
         var name = "kubernetes-" + members;
-        var results = root.resolve("testing/bench/RESULTS.md");
-        var text = Files.readString(results);
-        var marker = "<!-- " + name + " -->\n";
-        int start = text.indexOf(marker);
-        int end = text.indexOf("<!-- /" + name + " -->");
-        if (start < 0 || end < start) throw new IOException(results + " has no section " + name);
         var chart = "docs/benchmarks/" + name + ".svg";
-        Files.createDirectories(root.resolve("docs/benchmarks"));
-        Files.writeString(root.resolve(chart), Chart.ratios(rows));
         var section = "\n%s\n\n%s\n![CPU time per operation and rate of actd, relative to etcd](../../%s)\n\n"
                 .formatted(conditions, Comparison.table(rows), chart);
-        Files.writeString(results, text.substring(0, start) + marker + section + text.substring(end));
+        ResultsFile.replaceSection(root, name, section);
+        Files.createDirectories(root.resolve("docs/benchmarks"));
+        Files.writeString(root.resolve(chart), Chart.ratios(rows));
     }
 }

@@ -51,7 +51,7 @@ final class RestartBenchmark {
 
     private static Result run(ServerUnderTest.Starter starter) throws IOException, InterruptedException {
         try (var target = starter.start(MEMBERS)) {
-            var generator = KubernetesBenchmark.startGenerator(target, "restart", CLIENTS);
+            var generator = KubernetesBenchmark.startGenerator(target, ServerUnderTest.Members.ALL, "restart", CLIENTS);
             try (var output = generator.inputReader(UTF_8)) {
                 output.readLine(); // the clients write
                 for (int member = 0; member < MEMBERS; member++) {

@@ -140,6 +140,12 @@ final class ServerUnderTest implements AutoCloseable {
                 .findFirst());
     }
 
+    /** The leader's term, which every election raises. */
+    long term() {
+        return call(leaderPort(), MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                .getRaftTerm();
+    }
+
     private static boolean isLeader(int port) {
         var status = call(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         return status.getLeader() == status.getHeader().getMemberId();
