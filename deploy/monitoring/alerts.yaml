@@ -71,6 +71,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
+      - alert: ActdRequestsRejected
+        expr: rate(actd_requests_rejected_total{job="actd"}[5m]) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejects {{ $value | humanize }} {{ $labels.class }} requests per second"
+      - alert: ActdLogLinesDropped
+        expr: increase(actd_log_dropped_total{job="actd"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines"
       - alert: ActdBackupStalled
         expr: time() - actd_backup_last_progress_timestamp_seconds{job="actd-backup"} > 120 or up{job="actd-backup"} == 0
         for: 3m

@@ -22,6 +22,7 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.auth.Permission;
+import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
@@ -115,6 +116,20 @@ class ExtensionAccessTest {
         assertEquals(error, errorOf(() -> search(server.channel(), "ann/")));
         assertEquals(error, errorOf(() -> leases(server.channel(), 0)));
         assertEquals(error, errorOf(() -> status(server.channel())));
+    }
+
+    @Test
+    void clientActivity_namesUsersAndIsServedOnlyToRoot() {
+        var request = ClientActivityRequest.getDefaultInstance();
+        status(ann);
+        assertEquals(DENIED, errorOf(() -> ExtensionGrpc.newBlockingStub(ann).clientActivity(request)));
+        var clients =
+                ExtensionGrpc.newBlockingStub(root).clientActivity(request).getClientsList();
+        assertEquals(
+                1,
+                clients.stream()
+                        .filter(load -> load.getClient().equals("user:ann"))
+                        .count());
     }
 
     @Test

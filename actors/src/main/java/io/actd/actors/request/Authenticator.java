@@ -10,6 +10,7 @@ import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.auth.AuthState;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the user behind a caller's credentials, in the applied state (spec ). Thread-safe. */
@@ -79,11 +80,15 @@ record Authenticator(ReadApi member, AuthConfig config) {
     }
 
     /** Returns the caller's current permissions. The token is validated only if they are used. */
-    AuthChecks permissions(Caller caller, AuthChecks.Mode mode) {
+    AuthChecks permissions(Caller caller, AuthChecks.Mode mode, Consumer<AuthInfo> onIdentified) {
         var auth = member.state().auth();
         return new AuthChecks(
                 auth,
-                Suppliers.memoize(() -> identify(caller, auth)),
+                Suppliers.memoize(() -> {
+                    var identity = identify(caller, auth);
+                    onIdentified.accept(identity);
+                    return identity;
+                }),
                 member.state().leases(),
                 mode);
     }

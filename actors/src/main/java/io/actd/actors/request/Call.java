@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,8 @@ public final class Call implements Requester {
     RequestMetrics.@Nullable Trace trace;
     /** The only term in which this member may append the command, as its leader; 0 for any. */
     long term;
+    /** Whether the call has waited for another client, as a lock does. */
+    boolean blocking;
 
     private @Nullable AuthChecks permissions;
     private @Nullable Client client;
@@ -106,6 +109,16 @@ public final class Call implements Requester {
     @Override
     public void onDequeued(long waitedNanos) {
         times.add(CallTimes.Phase.QUEUE, waitedNanos);
+        processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
+    }
+
+    <T> T timeRead(Supplier<T> step) {
+        long startNanos = nanoTime();
+        try {
+            return step.get();
+        } finally {
+            times.add(CallTimes.Phase.READ, nanoTime() - startNanos);
+        }
     }
 
     long nanoTime() {
@@ -138,10 +151,16 @@ public final class Call implements Requester {
         if (checked != null && checked.auth() == member().state().auth()) return checked;
         var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
         checked = processor.authenticator.permissions(
-                caller, operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
+                caller, operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode, this::onIdentified);
         if (checked.auth().enabled()) operation.authorize(checked, state());
         permissions = checked;
         return checked;
+    }
+
+    /** Saves {@link #client} a second validation of the token, and corrects it if this member did not know the token at first. */
+    void onIdentified(AuthInfo identity) {
+        if (caller.credentials() instanceof Caller.Credentials.Presented
+                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
     }
 
     /** Throws {@link RequestException} unless the caller may make this request now. */
@@ -236,6 +255,7 @@ public final class Call implements Requester {
      * its client goes away, or for the same reasons as an endless stream; {@code onFailure} then runs.
      */
     public void markBlocking(Runnable onFailure) {
+        root.blocking = true;
         requestMemory.close();
         outcome.whenComplete((response, failure) -> {
             if (failure != null) onFailure.run();

@@ -177,7 +177,9 @@ final class Proposer {
             permit.release(false);
             return call.processor().schedule(call, Work.PAGE, () -> {
                 RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
-                var caller = call.processor().authenticator.permissions(call.caller(), AuthChecks.Mode.FULL);
+                var caller = call.processor()
+                        .authenticator
+                        .permissions(call.caller(), AuthChecks.Mode.FULL, call::onIdentified);
                 if (caller.auth().enabled()) command.authorize(caller, call.state());
                 member.state().read(state -> command.evaluate(state, caller));
                 var alarm = call.policy.priority() == Priority.BULK ? Stages.DONE : raiseAlarm(cost);

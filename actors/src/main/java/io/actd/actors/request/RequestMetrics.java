@@ -2,6 +2,7 @@ package io.actd.actors.request;
 
 import com.google.common.base.Ascii;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.actd.persistence.operation.Operation.Priority;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the measurements of requests (spec operations.md §8). Thread-safe and cheap. */
@@ -94,6 +95,12 @@ public interface RequestMetrics {
     default void timeDefragmentation(Runnable defragmentation) {
         defragmentation.run();
     }
+
+    /** Records that a step of a request of this class has waited for its turn. */
+    default void recordQueued(Priority priority, long nanos) {}
+
+    /** Counts a call that failed because of overload, a rate limit or a quota. */
+    default void recordRejection(Priority priority) {}
 
     /** Counts a client that exceeded a limit. */
     default void recordLimitExceeded(Limit limit) {}

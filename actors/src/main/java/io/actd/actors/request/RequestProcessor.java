@@ -5,6 +5,7 @@ import static io.actd.actors.request.Stages.after;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.actd.actors.activity.RecentActivity;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.scheduler.Client;
 import io.actd.actors.scheduler.Scheduler;
@@ -66,6 +67,7 @@ public final class RequestProcessor {
     private final Scheduler scheduler;
     private final Proposer proposer;
     private final LimitReporter limits;
+    private final RecentActivity activity;
     private final Map<MethodDescriptor, RequestMetrics.Rpc> counters = new ConcurrentHashMap<>();
 
     /** Has the share of a connection, so that its small requests are served while clients exhaust a budget. */
@@ -88,6 +90,7 @@ public final class RequestProcessor {
         this.audit = audit;
         this.self =
                 Caller.of(new Caller.Origin(null, member.memory().forConnection(), null), Caller.MEMBER.credentials());
+        this.activity = new RecentActivity(member.state().current().clock()::nanoTime);
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
@@ -113,11 +116,12 @@ public final class RequestProcessor {
         var counted = counters(method.descriptor());
         call.trace = counted.trace(caller.traceParent());
         var audited = audit(method, call.operation, caller);
-        begin(method, call, audited);
+        var meter = begin(method, call, audited);
         counted.recordReceived(request.getSerializedSize());
         return respond(call, awaitAudit(), body -> {
             var encoded = encoder.apply(body);
             counted.recordSent(body.sizeBytes());
+            meter.onResponse(body.sizeBytes());
             return encoded;
         });
     }
@@ -131,11 +135,12 @@ public final class RequestProcessor {
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
         var call = new Call(this, method.operation().apply(method.prototype(), caller), caller, null);
         var audited = audit == null ? null : new AuditedStream(call.memory(Budget.CALLS));
-        begin(method, call, audited);
+        var meter = begin(method, call, audited);
         if (call.outcome.isDone()) throw RpcException.of(call.outcome.exceptionNow());
         var counted = counters(method.descriptor());
         var received = requests.map(request -> {
             counted.recordReceived(request.getSerializedSize());
+            meter.onStreamRequest(request.getSerializedSize());
             return request;
         });
         if (audited != null)
@@ -151,6 +156,7 @@ public final class RequestProcessor {
                                 open(new Call(this, method.operation().apply(request, caller), caller, call)));
         return responses.via(new StreamLifecycle(call, response -> {
             counted.recordSent(response.sizeBytes());
+            meter.onResponse(response.sizeBytes());
             if (audited != null) audited.onResponse(response.message());
         }));
     }
@@ -185,7 +191,9 @@ public final class RequestProcessor {
             if (call.operation instanceof Command) return after(ready, execute);
             return after(ready, () -> {
                 RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
-                return schedule(call, call.operation.cost(call.state()).work(), execute);
+                var work = call.operation.cost(call.state()).work();
+                boolean readsStore = work != Operation.Work.LOOKUP && call.operation instanceof Procedure;
+                return schedule(call, work, readsStore ? () -> call.timeRead(execute) : execute);
             });
         } catch (RuntimeException | StackOverflowError e) {
             return CompletableFuture.failedFuture(e);
@@ -223,9 +231,10 @@ public final class RequestProcessor {
     }
 
     /** Starts the metrics of a client's call, and fails it if this member cannot serve it (spec O-1). */
-    private void begin(RpcMethod<?> method, Call call, Auditor.@Nullable Entry audited) {
+    private CallMeter begin(RpcMethod<?> method, Call call, Auditor.@Nullable Entry audited) {
         var caller = call.caller();
         var counted = counters(method.descriptor());
+        var meter = new CallMeter(method, call);
         long startNanos = counted.recordStarted();
         metrics.recordClientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
         call.outcome.handle((response, failure) -> {
@@ -234,6 +243,7 @@ public final class RequestProcessor {
             counted.recordHandled(status.code(), startNanos);
             if (call.trace != null) call.trace.finish(status.code());
             if (audited != null) audited.complete(status, response);
+            meter.onEnd(status);
             return null;
         });
         boolean needsVoter =
@@ -246,6 +256,7 @@ public final class RequestProcessor {
         if (member.state().isCorrupt() && call.policy.priority() != Priority.STATUS) call.fail(EtcdError.STORE_CORRUPT);
         if (!caller.apiVersionIsUtf8()) call.fail(EtcdError.INVALID_CLIENT_API_VERSION);
         if (caller.requireLeader() && !member.status().hasLeader()) call.fail(EtcdError.NO_LEADER); // spec MD-2
+        return meter;
     }
 
     /** Resolves the user now, because the token may expire before the call completes. */
@@ -375,6 +386,11 @@ public final class RequestProcessor {
     /** Returns the queues of the log and the read pools. */
     public Scheduler scheduler() {
         return scheduler;
+    }
+
+    /** Returns the busiest clients and the slowest requests. */
+    public RecentActivity activity() {
+        return activity;
     }
 
     /** Returns the operator's settings. */

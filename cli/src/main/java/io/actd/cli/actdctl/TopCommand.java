@@ -2,11 +2,14 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.ByteSizes;
+import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.PrefixUsage;
@@ -31,6 +34,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  actdctl top                           # until q or Ctrl-C",
             "  actdctl top /registry/ --depth 1",
+            "  actdctl top --clients                 # who causes the load",
             "  actdctl top --once -w json            # space usage only"
         })
 final class TopCommand extends ClientCommand {
@@ -42,7 +46,7 @@ final class TopCommand extends ClientCommand {
     @Option(names = "--depth", description = "number of /-terminated segments per prefix (default ${DEFAULT-VALUE})")
     int depth = 2;
 
-    @Option(names = "--rows", description = "maximum number of prefixes shown (default ${DEFAULT-VALUE})")
+    @Option(names = "--rows", description = "maximum number of rows shown (default ${DEFAULT-VALUE})")
     int rows = 20;
 
     @Option(names = "--interval", description = "refresh interval (default ${DEFAULT-VALUE})")
@@ -51,22 +55,27 @@ final class TopCommand extends ClientCommand {
     @Option(names = "--once", description = "prints the current usage and exits")
     boolean once;
 
+    @Option(names = "--clients", description = "shows the busiest clients and the slowest requests of all members")
+    boolean clients;
+
     /** Null if reports are printed one after the other. */
     private @Nullable Screen screen;
 
     private boolean started;
 
     @Override
-    int run() {
+    int run() throws InterruptedException {
         requireArgs(0, 1, "top takes at most one argument: a prefix");
         requireFormat("simple", "json");
+        if (clients) requireArgs(0, 0, "top --clients takes no prefix");
         if (rows < 0) throw badArguments("--rows must not be negative");
         var settings = flags().settings(); // may prompt for a password, so it comes before the screen
         boolean interactive = Boolean.getBoolean("actd.screen") && !once && format().equals("simple");
         try (var opened = interactive ? Screen.open(flags().out) : null) {
             screen = opened;
+            if (clients) return reportClients(settings);
             report(settings);
-        } catch (RpcException | RpcClient.AuthenticationException e) {
+        } catch (RpcException | RpcClient.AuthenticationException | InterruptedException e) {
             if (!hasQuit()) throw e;
         }
         return 0;
@@ -74,6 +83,50 @@ final class TopCommand extends ClientCommand {
 
     private boolean hasQuit() {
         return screen != null && screen.hasQuit();
+    }
+
+    /** Returns the exit status, which with {@code --once} tells whether all members have responded. */
+    private int reportClients(RpcClient.Settings settings) throws InterruptedException {
+        long everyNanos = GoText.duration("interval", interval).toNanos();
+        var pollers = pollers(settings);
+        try {
+            while (!hasQuit()) {
+                pollers.forEach(ActivityPoller::request);
+                long nextNanos = System.nanoTime() + everyNanos;
+                var reports = new ArrayList<ActivityPoller.Report>();
+                for (var poller : pollers)
+                    reports.add(poller.await(started ? nextNanos - System.nanoTime() : Long.MAX_VALUE));
+                long failed = reports.stream()
+                        .filter(report -> !report.error().isEmpty())
+                        .count();
+                if (!started && failed == reports.size())
+                    throw CommandException.error(reports.getFirst().error());
+                show(format().equals("json") ? ActivityFormat.json(reports) : ActivityFormat.tables(reports, rows));
+                if (once) return failed == 0 ? 0 : CommandException.ERROR;
+                TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
+            }
+            return 0;
+        } finally {
+            pollers.forEach(ActivityPoller::close);
+        }
+    }
+
+    /** A single endpoint is also used for its own member, whose advertised URLs may be unreachable from here. */
+    private List<ActivityPoller> pollers(RpcClient.Settings settings) {
+        try (var client = new RpcClient(settings)) {
+            var list = client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+            var pollers = new ArrayList<ActivityPoller>();
+            for (var member : list.getMembersList()) {
+                boolean isEndpoint = settings.endpoints().size() == 1
+                        && member.getID() == list.getHeader().getMemberId();
+                var urls = isEndpoint
+                        ? settings.endpoints()
+                        : member.getClientURLsList().stream().map(flags()::url).toList();
+                if (!urls.isEmpty()) pollers.add(new ActivityPoller(member.getName(), settings.withEndpoints(urls)));
+            }
+            if (pollers.isEmpty()) throw CommandException.error("no member has a client URL");
+            return pollers;
+        }
     }
 
     private void report(RpcClient.Settings settings) {
@@ -161,7 +214,6 @@ final class TopCommand extends ClientCommand {
     }
 
     private void printReport(UsageReport report) {
-        started = true;
         var total = report.total();
         var lines = new ArrayList<String>();
         if (format().equals("simple")) {
@@ -179,6 +231,11 @@ final class TopCommand extends ClientCommand {
             var name = usage.getPrefix().isEmpty() ? "(others)" : GoText.printable(usage.getPrefix());
             lines.add(format().equals("simple") ? UsageCommand.row(usage, name) : json(usage, report.revision()));
         }
+        show(lines);
+    }
+
+    private void show(List<String> lines) {
+        started = true;
         if (screen != null) screen.show(lines);
         else lines.forEach(this::println);
         flush();

@@ -39,14 +39,19 @@ public final class RpcClient implements AutoCloseable {
             String token) {
         /** Returns a copy with only this endpoint. */
         public Settings withEndpoint(URI endpoint) {
-            return new Settings(List.of(endpoint), tls, dialTimeout, callTimeout, user, password, token);
+            return withEndpoints(List.of(endpoint));
+        }
+
+        /** Returns a copy with these endpoints. */
+        public Settings withEndpoints(List<URI> urls) {
+            return new Settings(urls, tls, dialTimeout, callTimeout, user, password, token);
         }
 
         /** Returns a copy with the first endpoint moved to the end. */
         public Settings rotated() {
             var others = new ArrayList<>(endpoints);
             Collections.rotate(others, -1);
-            return new Settings(others, tls, dialTimeout, callTimeout, user, password, token);
+            return withEndpoints(others);
         }
     }
 

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -95,6 +96,21 @@ class TwoMembersTest {
         assertEquals(128, unknown.exitCode());
         assertTrue(unknown.err().contains("expecting ID in Hex\nNo member has that name."), unknown.err());
         assertTrue(unknown.err().contains("m1 (" + id("m1") + ")"), unknown.err());
+    }
+
+    @Test
+    void topClients_showsAllMembersAndThenThoseThatRemain() {
+        var viaOne = new ActdctlRunner(url(m1));
+        var all = viaOne.run("top", "--clients", "--once");
+        assertEquals(0, all.exitCode(), all.err());
+        for (var row : List.of(
+                "m1 +100% .* address:127.0.0.1", "db +100% .*", "m1 .*ms  address:127.0.0.1 Put k", "db .* Range k"))
+            assertTrue(all.out().lines().anyMatch(line -> line.matches(row)), all.out());
+        db.close();
+        var rest = viaOne.run("top", "--clients", "--once", "-w", "json");
+        assertEquals(1, rest.exitCode());
+        assertTrue(rest.out().contains("{\"member\":\"db\",\"error\":\"cannot reach"), rest.out());
+        assertTrue(rest.out().contains("{\"client\":\"address:127.0.0.1\",\"share\":1.0,"), rest.out());
     }
 
     @Test

@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class RetryTest {
     }
 
     @Test
+    @Tag("slow")
     void hintBeyondTheDeadline_failsAsNotWrittenWithoutAnotherAttempt() {
         client.put("loads the classes", "");
         hint = "60000";

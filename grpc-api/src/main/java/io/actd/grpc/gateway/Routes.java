@@ -41,7 +41,8 @@ final class Routes {
         add(
                 "actdpb.Extension",
                 "actd",
-                "QuotaSet quota/set, QuotaList quota/list, LeaseList leases, ClusterStatus status, ReadLog log");
+                "QuotaSet quota/set, QuotaList quota/list, LeaseList leases, ClusterStatus status, ReadLog log, "
+                        + "ClientActivity clients");
         // Any other extension, such as RevisionAt, is at /v3/actd/revision-at.
         RpcMethods.of("actdpb.Extension").forEach((name, method) -> {
             if (!BY_PATH.containsValue(method))

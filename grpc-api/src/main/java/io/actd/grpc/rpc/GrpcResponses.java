@@ -4,6 +4,7 @@ import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.RpcException;
+import io.actd.protocol.Pushback;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.pekko.NotUsed;
@@ -26,7 +27,7 @@ public final class GrpcResponses {
             MediaTypes.applicationBinary("grpc", true).toContentType();
 
     /** The trailer with the retry hint (gRFC A6). */
-    static final String RETRY_PUSHBACK = "grpc-retry-pushback-ms";
+    static final String RETRY_PUSHBACK = Pushback.TRAILER;
 
     private static final Escaper PERCENT_ENCODER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
     private static final ChunkStreamPart OK_TRAILERS = end(GrpcStatus.OK);

@@ -6,6 +6,7 @@ import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.Limit;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.tracing.Tracing;
+import io.actd.persistence.operation.Operation.Priority;
 import io.actd.protocol.api.Rpc;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
@@ -68,6 +69,8 @@ final class ApiMeters implements ApiMetrics {
     private final MetricFamily<CounterDataPoint> checks;
     private final @Nullable Tracing tracing;
     private final Map<Limit, CounterDataPoint> limits = new EnumMap<>(Limit.class);
+    private final Map<Priority, DistributionDataPoint> queueTimes = new EnumMap<>(Priority.class);
+    private final Map<Priority, CounterDataPoint> rejections = new EnumMap<>(Priority.class);
 
     /**
      * @param extensive whether to record handling times for every method
@@ -127,6 +130,14 @@ final class ApiMeters implements ApiMetrics {
         for (var limit : Limit.values()) {
             limits.put(limit, limitsReached.with(limit.name().toLowerCase(Locale.ROOT)));
         }
+        var waits = registry.histograms(
+                "actd_scheduler_wait_seconds", "Time that queued tasks have waited.", HistogramBuckets.B1, "class");
+        var rejected = registry.counters(
+                "actd_requests_rejected_total", "Calls rejected by overload, a rate limit or a quota.", "class");
+        for (var priority : Priority.values()) {
+            queueTimes.put(priority, waits.with(ClientGauges.label(priority)));
+            rejections.put(priority, rejected.with(ClientGauges.label(priority)));
+        }
         checks = registry.counters(
                 "etcd_server_healthchecks_total", "Health checks, by result.", "type", "name", "status");
     }
@@ -171,6 +182,16 @@ final class ApiMeters implements ApiMetrics {
     @Override
     public void recordLimitExceeded(Limit limit) {
         Objects.requireNonNull(limits.get(limit)).inc();
+    }
+
+    @Override
+    public void recordQueued(Priority priority, long nanos) {
+        Objects.requireNonNull(queueTimes.get(priority)).observe(nanosToSeconds(nanos));
+    }
+
+    @Override
+    public void recordRejection(Priority priority) {
+        Objects.requireNonNull(rejections.get(priority)).inc();
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMetrics;
+import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogOutput;
@@ -95,6 +96,11 @@ public final class NodeMetrics {
     /** Registers the counter of dropped audit log lines. */
     public void bindAuditLog(DoubleSupplier dropped) {
         registry.counter("actd_audit_dropped_total", "Audit log lines dropped.", dropped);
+    }
+
+    /** Registers the gauges of queues and clients. Call it at most once. */
+    public void bindClients(RequestProcessor processor) {
+        new ClientGauges(registry, processor).register();
     }
 
     /** Registers the metrics of the DNS server, and returns their recorder. */

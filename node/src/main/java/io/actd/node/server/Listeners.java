@@ -101,6 +101,7 @@ final class Listeners {
     RequestProcessor bindMember(MemberApi member) {
         var api = ComponentSettings.api(config, security);
         var processor = ApiServer.processor(system, member, api, metrics.api());
+        metrics.bindClients(processor);
         endpoints = HttpEndpoints.withoutGateway(
                 processor, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
         return processor;

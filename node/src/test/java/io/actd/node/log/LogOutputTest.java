@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -66,6 +67,7 @@ class LogOutputTest {
     }
 
     @Test
+    @Tag("slow")
     void closeWithSlowDestination_skipsToTheLastLines() throws Exception {
         write(LINE, 500);
         write("last", 1);

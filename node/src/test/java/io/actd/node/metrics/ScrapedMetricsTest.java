@@ -37,6 +37,22 @@ class ScrapedMetricsTest {
     }
 
     @Test
+    void onlyClient_hasTheWholeShareAndItsRejectionsAreCounted() throws Exception {
+        post("actd/quota/set", "{'quota':{'prefix':'cQ==','max_keys':1}}");
+        post("kv/put", "{'key':'cTE='}");
+        var beyondQuota = request("/v3/kv/put").POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"cTI=\"}"));
+        assertEquals(
+                429,
+                CLIENT.send(beyondQuota.build(), HttpResponse.BodyHandlers.discarding())
+                        .statusCode());
+        assertEquals(1, value("actd_client_share{client=\"address:127.0.0.1\"}"));
+        assertTrue(value("actd_slowest_request_seconds{phase=\"total\"}") > 0);
+        assertEquals(0, value("actd_scheduler_waiting{class=\"normal\"}"));
+        assertEquals(1, value("actd_requests_rejected_total{class=\"normal\"}"));
+        assertTrue(value("actd_client_rejections_per_second{") > 0);
+    }
+
+    @Test
     void singleMember_isItsOwnKnownPeer() throws Exception {
         assertEquals(1, value("etcd_network_known_peers{"));
     }

@@ -16,6 +16,7 @@ import io.actd.actors.request.lease.LeaseQuery;
 import io.actd.actors.request.lock.ElectionLeader;
 import io.actd.actors.request.lock.Observe;
 import io.actd.actors.request.lock.QueueChange;
+import io.actd.actors.request.maintenance.ClientActivity;
 import io.actd.actors.request.maintenance.PhysicalCompact;
 import io.actd.actors.request.maintenance.ReadLog;
 import io.actd.actors.request.maintenance.SnapshotDownload;
@@ -89,6 +90,7 @@ import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.ProclaimRequest;
 import io.actd.protocol.election.ResignRequest;
 import io.actd.protocol.extension.ChangesRequest;
+import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.QuotaListRequest;
@@ -195,6 +197,7 @@ public final class RpcMethods {
                 undo -> undo.getDryRun() ? new UndoPreview(undo) : new Undo(undo));
         add("Search", SearchRequest.getDefaultInstance(), Search::new);
         add("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new);
+        add("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new);
         add("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new);
         add("ClusterStatus", ClusterStatusRequest.getDefaultInstance(), StatusReport.OfCluster::new);
     }

@@ -1,0 +1,42 @@
+package io.actd.actors.request.maintenance;
+
+import io.actd.actors.request.Call;
+import io.actd.actors.request.Procedure;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.ClientActivityRequest;
+import io.actd.protocol.extension.ClientActivityResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Reports the busiest clients and the slowest requests of this member. It waits in no queue, and needs no quorum. */
+public record ClientActivity(ClientActivityRequest request) implements Procedure {
+    private static final int MAX_CLIENTS = 100;
+
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireRoot();
+    }
+
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public CompletionStage<ClientActivityResponse> execute(Call call) {
+        var report = call.processor().activity().report(MAX_CLIENTS);
+        return CompletableFuture.completedFuture(
+                report.setHeader(call.state().header()).build());
+    }
+}
