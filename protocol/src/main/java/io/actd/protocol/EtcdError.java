@@ -127,6 +127,7 @@ public enum EtcdError {
     INVALID_QUOTA(126, 3, "actd: invalid quota"),
     TOO_MANY_QUOTAS(127, 8, "actd: too many quotas"),
     INVALID_USAGE_REQUEST(128, 3, "actd: invalid usage request"),
+    RATE_EXCEEDED(129, 8, "actd: rate limit exceeded"),
 
     // time travel and undo, only in actd
     TIME_COMPACTED(130, 11, "actd: the history of that time has been compacted"),

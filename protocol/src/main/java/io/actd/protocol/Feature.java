@@ -22,7 +22,9 @@ public enum Feature {
     /** The results of writes are kept for longer, so that request IDs are accepted after a clock was set back. */
     CLOCK_CORRECTIONS(8, "0.1.1"),
     /** Requests that are forwarded to the leader, and their responses, travel in batches. */
-    BATCHED_FORWARDING(9, "0.1.1");
+    BATCHED_FORWARDING(9, "0.1.1"),
+    /** Quotas of roles, and limits on the history, leases and request IDs of tenants. */
+    TENANT_QUOTAS(10, "0.1.1");
 
     private final int level;
     private final String since;

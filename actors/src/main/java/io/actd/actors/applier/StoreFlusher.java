@@ -79,6 +79,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      */
     public record Storage(StateMachine state, StoreDirectories stores, String currentName) {}
 
+    /** The engine reclaims about this much by itself. */
+    private static final long MAX_ENGINE_WASTE_BYTES = 32 << 20;
+
     private final StateMachine state;
     private final StoreDirectories stores;
     private final CompactionPacing pacing;
@@ -90,6 +93,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private String currentName;
     private boolean awaitingFlush;
     private boolean defragmenting;
+    /** The least that the store has taken beyond its key-values, since that last caused a defragmentation. */
+    private long lowestOverheadBytes;
+
     private @Nullable PhysicalCompaction run;
     private long compactionStartNanos;
 
@@ -150,6 +156,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         awaitingFlush = false;
         releaseFlushed();
         if (run == null) beginCompaction();
+        defragmentIfWasted();
     }
 
     private void releaseFlushed() {
@@ -228,7 +235,24 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      * flushes continue.
      */
     private void defragmentIfNeeded() {
-        if (defragmenting || !state.store().isFragmented(state.alarms().any(AlarmType.NOSPACE))) return;
+        var store = state.store();
+        if (store.isFragmented(state.alarms().any(AlarmType.NOSPACE))
+                || store.reclaimableBytes() > state.quotas().maxWastedBytes()) defragment();
+    }
+
+    /** Revoked leases and evicted results need no compaction, but a tenant could fill a small space quota with their records. */
+    private void defragmentIfWasted() {
+        long maxBytes = state.quotas().maxWastedBytes();
+        if (maxBytes > MAX_ENGINE_WASTE_BYTES || run != null || defragmenting) return;
+        long overhead = state.store().sizeBytes() - state.store().sizeInUseBytes();
+        lowestOverheadBytes = Math.min(lowestOverheadBytes, overhead);
+        if (overhead - lowestOverheadBytes <= maxBytes) return;
+        lowestOverheadBytes = overhead;
+        defragment();
+    }
+
+    private void defragment() {
+        if (defragmenting) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
                 () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(LockSupport::parkNanos)),

@@ -1,5 +1,6 @@
 package io.actd.actors.request;
 
+import com.google.protobuf.ByteString;
 import io.actd.actors.api.ReadApi;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storeId the identity hash of the store, which a snapshot replaces
  * @param leaderTerm the term in which this member leads; 0 if it does not
+ * @param quotaPrefixes the prefixes that have a quota, in ascending order
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */
 public record MemberInfo(
@@ -23,6 +25,7 @@ public record MemberInfo(
         boolean isCorrupt,
         boolean authEnabled,
         List<AlarmMember> alarms,
+        List<ByteString> quotaPrefixes,
         @Nullable String clusterVersion,
         @Nullable String storageVersion) {
     static MemberInfo of(ReadApi member) {
@@ -38,6 +41,7 @@ public record MemberInfo(
                 state.isCorrupt(),
                 state.auth().enabled(),
                 state.alarms().active(AlarmType.NONE),
+                state.quotas().prefixes(),
                 state.members().clusterVersion(),
                 state.members().storageVersion());
     }

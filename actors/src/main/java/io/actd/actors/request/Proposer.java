@@ -17,6 +17,7 @@ import io.actd.persistence.range.ResponseReader;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.deduplication.RequestFingerprint;
+import io.actd.persistence.state.quota.QuotaTable;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -117,6 +118,8 @@ final class Proposer {
                             .setAuthRevision(user.authRevision()))
                     .setUnixMillis(member.state().proposalMillis());
             command.encode(built);
+            var defaults = member.state().quotas().defaults();
+            if (defaults != null) built.setQuotaDefaults(defaults);
             var id = call.requestId();
             if (id != null)
                 built.setClientRequestId(RequestFingerprint.of(id, asSent).toBytes());
@@ -126,6 +129,7 @@ final class Proposer {
                     && built.clearUnixMillis()
                                     .clearClientRequestId()
                                     .clearPutOptions()
+                                    .clearQuotaDefaults()
                                     .build()
                                     .getSerializedSize()
                             > limits.maxRequestBytes());
@@ -170,8 +174,9 @@ final class Proposer {
         }
 
         /**
-         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command never does: it may
-         * fail while there is ample space for others. A client that sees the error also finds the alarm (spec MT-6).
+         * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command or that of a
+         * tenant never does: it may fail while there is ample space for others. Any other client that sees the error also
+         * finds the alarm (spec MT-6).
          */
         private CompletableFuture<ResponseBody> rejectForSpace() {
             permit.release(false);
@@ -181,8 +186,12 @@ final class Proposer {
                         .authenticator
                         .permissions(call.caller(), AuthChecks.Mode.FULL, call::onIdentified);
                 if (caller.auth().enabled()) command.authorize(caller, call.state());
-                member.state().read(state -> command.evaluate(state, caller));
-                var alarm = call.policy.priority() == Priority.BULK ? Stages.DONE : raiseAlarm(cost);
+                boolean ofTenant = member.state().read(state -> {
+                    var limited = QuotaTable.of(state).limit(state, entry);
+                    command.evaluate(limited, caller);
+                    return limited.commandQuota().isTenant();
+                });
+                var alarm = ofTenant || call.policy.priority() == Priority.BULK ? Stages.DONE : raiseAlarm(cost);
                 return Stages.after(alarm, this::noSpace);
             });
         }

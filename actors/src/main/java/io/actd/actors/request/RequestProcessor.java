@@ -59,6 +59,7 @@ public final class RequestProcessor {
     final MemberApi member;
     final ActorSystem<?> system;
     final Authenticator authenticator;
+    final RoleLimits roleLimits;
     final Map<Shared<?>, Object> shared = new ConcurrentHashMap<>();
 
     private final RequestSettings settings;
@@ -96,6 +97,7 @@ public final class RequestProcessor {
         this.scheduler = new Scheduler(system, member);
         this.proposer =
                 new Proposer(member, settings.limits(), system.dispatchers().lookup(Scheduler.clientDispatcher()));
+        this.roleLimits = new RoleLimits(member, authenticator);
     }
 
     /**
@@ -256,6 +258,7 @@ public final class RequestProcessor {
         if (member.state().isCorrupt() && call.policy.priority() != Priority.STATUS) call.fail(EtcdError.STORE_CORRUPT);
         if (!caller.apiVersionIsUtf8()) call.fail(EtcdError.INVALID_CLIENT_API_VERSION);
         if (caller.requireLeader() && !member.status().hasLeader()) call.fail(EtcdError.NO_LEADER); // spec MD-2
+        roleLimits.admit(method, call);
         return meter;
     }
 

@@ -1,6 +1,7 @@
 package io.actd.actors.watch;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.util.List;
@@ -43,6 +44,14 @@ public interface WatchResponseSink {
     default Optional<Executor> executor() {
         return Optional.empty();
     }
+
+    /** Called before a valid watch is created, with which the stream has this many. Returns the error if it may not be. */
+    default @Nullable RequestException admit(int watches) {
+        return null;
+    }
+
+    /** Called when a watch is canceled, with the number of those that are left. */
+    default void onCanceled(int watches) {}
 
     /** Fails the RPC with this error. */
     void fail(EtcdError error);

@@ -1,10 +1,12 @@
 package io.actd.actors.watch;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
+import java.util.Objects;
 
 /** Builds the responses of a Watch stream. */
 final class WatchResponses {
@@ -16,7 +18,7 @@ final class WatchResponses {
     }
 
     /** Spec W-8: the stream stays usable. */
-    static WatchResponse rejected(ResponseHeader header, EtcdError error) {
+    static WatchResponse rejected(ResponseHeader header, RequestException error) {
         return builder(header, WatchSpec.NO_ID)
                 .setCreated(true)
                 .setCanceled(true)
@@ -25,15 +27,16 @@ final class WatchResponses {
     }
 
     /** Errors of authentication and permission have the text that Go prints for a gRPC status (spec E0.7). */
-    private static String reason(EtcdError error) {
+    private static String reason(RequestException error) {
         var code =
-                switch (error) {
+                switch (error.error()) {
                     case PERMISSION_DENIED -> "PermissionDenied";
                     case INVALID_AUTH_TOKEN -> "Unauthenticated";
                     case AUTH_OLD_REVISION, USER_EMPTY -> "InvalidArgument";
                     default -> null;
                 };
-        return code == null ? error.text() : "rpc error: code = " + code + " desc = " + error.text();
+        var text = Objects.requireNonNull(error.getMessage());
+        return code == null ? text : "rpc error: code = " + code + " desc = " + text;
     }
 
     /** Spec W-27. */
@@ -45,7 +48,7 @@ final class WatchResponses {
     static WatchResponse canceled(ResponseHeader header, long id, EtcdError error) {
         return builder(header, id)
                 .setCanceled(true)
-                .setCancelReason(reason(error))
+                .setCancelReason(reason(new RequestException(error)))
                 .build();
     }
 

@@ -4,6 +4,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -239,7 +240,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private void onRequest(Request request) {
         current = request;
         if (request.overLimit()) {
-            reject(EtcdError.TOO_MANY_WATCHES);
+            reject(new RequestException(EtcdError.TOO_MANY_WATCHES));
             return;
         }
         switch (request.request().getRequestUnionCase()) {
@@ -259,7 +260,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void onCreate(WatchCreateRequest create) {
-        var error = WatchSpec.validate(create, sink::authorize, watches::containsKey);
+        var invalid = WatchSpec.validate(create, sink::authorize, watches::containsKey);
+        var error = invalid == null ? sink.admit(watches.size() + 1) : new RequestException(invalid);
         int keyBytes = create.getKey().size() + create.getRangeEnd().size();
         if (error != null) {
             sink.onReleased(keyBytes);
@@ -272,7 +274,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         join(watch);
     }
 
-    private void reject(EtcdError error) {
+    private void reject(RequestException error) {
         outgoing.add(WatchResponses.rejected(source.headers().at(storeRevision()), error));
         requestDone();
     }
@@ -453,6 +455,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         watches.remove(watch.spec.id());
         watch.state = Watcher.State.CANCELED;
         sink.onReleased(watch.keyBytes);
+        sink.onCanceled(watches.size());
     }
 
     // ---- large revisions

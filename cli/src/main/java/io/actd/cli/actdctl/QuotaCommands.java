@@ -8,21 +8,27 @@ import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.RoleQuota;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "quota",
-        description = "Limits the keys and bytes under prefixes. Needs actd.",
+        description = "Limits prefixes and the users of roles. Needs actd.",
         subcommands = {QuotaCommands.SetCommand.class, QuotaCommands.ListCommand.class, QuotaCommands.Delete.class})
 final class QuotaCommands extends CommandGroup {
-    private static int set(ClientCommand command, Quota.Builder quota, String done) {
+    private static int set(ClientCommand command, QuotaSetRequest.Builder request, String done) {
         command.requireFormat("simple", "json", "protobuf", "fields");
-        var response = command.call(
-                ExtensionGrpc.getQuotaSetMethod(),
-                QuotaSetRequest.newBuilder().setQuota(quota).build());
-        return command.printHeaderOnly(
-                response, response.getHeader(), "Quota of " + GoText.quote(quota.getPrefix()) + " " + done);
+        var response = command.call(ExtensionGrpc.getQuotaSetMethod(), request.build());
+        var target = request.hasRoleQuota()
+                ? "role " + GoText.quote(request.getRoleQuota().getRole())
+                : GoText.quote(request.getQuota().getPrefix());
+        return command.printHeaderOnly(response, response.getHeader(), "Quota of " + target + " " + done);
+    }
+
+    private static void requireTarget(ClientCommand command, String role, String verb) {
+        int count = role.isEmpty() ? 1 : 0;
+        command.requireArgs(count, count, "quota " + verb + " takes either a prefix or --role");
     }
 
     private static QuotaListResponse list(ClientCommand command) {
@@ -31,8 +37,14 @@ final class QuotaCommands extends CommandGroup {
 
     @Command(
             name = "set",
-            description = "Creates or replaces the quota of a prefix: quota set PREFIX. An omitted limit is removed.",
-            footer = {"", "Example:", "  actdctl quota set tenants/a/ --max-keys 10000 --max-bytes 50MB"})
+            description =
+                    "Creates or replaces a quota: quota set PREFIX, or quota set --role ROLE. An omitted limit is removed.",
+            footer = {
+                "",
+                "Examples:",
+                "  actdctl quota set tenants/a/ --max-keys 10000 --max-bytes 50MB",
+                "  actdctl quota set --role tenant-a --max-request-rate 1000 --max-write-rate 100"
+            })
     static final class SetCommand extends ClientCommand {
         @Option(names = "--max-keys", description = "maximum number of keys")
         long maxKeys;
@@ -40,24 +52,66 @@ final class QuotaCommands extends CommandGroup {
         @Option(names = "--max-bytes", description = "maximum size of keys and values, e.g. 5000, 50MB or 1GiB")
         String maxBytes = "0";
 
+        @Option(
+                names = "--max-history-bytes",
+                description = "maximum size of the history; default: a share of the free space")
+        String maxHistoryBytes = "0";
+
+        @Option(names = "--role", description = "limits each user of this role instead of a prefix")
+        String role = "";
+
+        @Option(names = "--max-request-rate", description = "with --role: requests per second on each member")
+        long maxRequestRate;
+
+        @Option(names = "--max-write-rate", description = "with --role: writes per second on each member")
+        long maxWriteRate;
+
+        @Option(
+                names = "--max-write-byte-rate",
+                description = "with --role: size of the writes per second on each member")
+        String maxWriteByteRate = "0";
+
+        @Option(names = "--max-watches", description = "with --role: watches on each member")
+        long maxWatches;
+
+        @Option(names = "--max-leases", description = "with --role: leases; default: a share of the free space")
+        long maxLeases;
+
         @Override
         int run() {
-            requireArgs(1, 1, "quota set takes one argument: a prefix");
-            long byteLimit = ByteSizes.parse(maxBytes)
-                    .orElseThrow(() -> badArguments("--max-bytes must be a size such as 5000, 50MB or 1GiB"));
-            if (maxKeys < 0 || (maxKeys == 0 && byteLimit == 0))
-                throw badArguments("quota set needs a positive --max-keys or --max-bytes");
-            var quota = Quota.newBuilder()
-                    .setPrefix(bytes(args.getFirst()))
+            requireTarget(this, role, "set");
+            var ofPrefix = Quota.newBuilder()
                     .setMaxKeys(maxKeys)
-                    .setMaxBytes(byteLimit);
-            return set(this, quota, "set");
+                    .setMaxBytes(size("--max-bytes", maxBytes))
+                    .setMaxHistoryBytes(size("--max-history-bytes", maxHistoryBytes));
+            var ofRole = RoleQuota.newBuilder()
+                    .setMaxRequestsPerSecond(maxRequestRate)
+                    .setMaxWritesPerSecond(maxWriteRate)
+                    .setMaxWriteBytesPerSecond(size("--max-write-byte-rate", maxWriteByteRate))
+                    .setMaxWatches(maxWatches)
+                    .setMaxLeases(maxLeases);
+            boolean limitsPrefix = !ofPrefix.getAllFields().isEmpty();
+            boolean limitsRole = !ofRole.getAllFields().isEmpty();
+            if (role.isEmpty() ? limitsRole : limitsPrefix)
+                throw badArguments(
+                        "keys, bytes and history are limits of a prefix; rates, watches and leases need --role");
+            if (maxKeys < 0 || (!limitsPrefix && !limitsRole)) throw badArguments("quota set needs a positive limit");
+            var request = QuotaSetRequest.newBuilder();
+            if (role.isEmpty()) request.setQuota(ofPrefix.setPrefix(bytes(args.getFirst())));
+            else request.setRoleQuota(ofRole.setRole(role));
+            return set(this, request, "set");
+        }
+
+        private static long size(String option, String text) {
+            return ByteSizes.parse(text)
+                    .orElseThrow(() -> badArguments(option + " must be a size such as 5000, 50MB or 1GiB"));
         }
     }
 
     @Command(name = "list", description = "Lists the quotas with their usage.")
     static final class ListCommand extends ClientCommand {
-        private static final String ROW = "%10s %10s %8s %8s  %s";
+        private static final String ROW = "%10s %10s %8s %8s %8s %11s  %s";
+        private static final String ROLE_ROW = "%10s %10s %13s %8s %8s  %s";
 
         @Override
         int run() {
@@ -68,30 +122,63 @@ final class QuotaCommands extends CommandGroup {
         }
 
         private void printTable(QuotaListResponse response) {
-            println(String.format(ROW, "KEYS", "MAX KEYS", "SIZE", "MAX SIZE", "PREFIX"));
+            println(String.format(ROW, "KEYS", "MAX KEYS", "SIZE", "MAX SIZE", "HISTORY", "MAX HISTORY", "PREFIX"));
             for (var usage : response.getQuotasList()) {
                 var quota = usage.getQuota();
                 println(String.format(
                         ROW,
                         usage.getKeys(),
-                        quota.getMaxKeys() == 0 ? "-" : quota.getMaxKeys(),
+                        limit(quota.getMaxKeys()),
                         ByteSizes.text(usage.getLiveBytes()),
-                        quota.getMaxBytes() == 0 ? "-" : ByteSizes.text(quota.getMaxBytes()),
+                        sizeLimit(quota.getMaxBytes()),
+                        ByteSizes.text(usage.getHistoryBytes()),
+                        sizeLimit(usage.getHistoryLimitBytes()),
                         quota.getPrefix().isEmpty() ? "(all keys)" : GoText.printable(quota.getPrefix())));
             }
+            if (response.getRoleQuotasCount() == 0) return;
+            println("");
+            println(String.format(ROLE_ROW, "REQUESTS/S", "WRITES/S", "WRITE BYTES/S", "WATCHES", "LEASES", "ROLE"));
+            for (var quota : response.getRoleQuotasList()) {
+                println(String.format(
+                        ROLE_ROW,
+                        limit(quota.getMaxRequestsPerSecond()),
+                        limit(quota.getMaxWritesPerSecond()),
+                        sizeLimit(quota.getMaxWriteBytesPerSecond()),
+                        limit(quota.getMaxWatches()),
+                        quota.getMaxLeases() == 0 ? "default" : quota.getMaxLeases(),
+                        GoText.printable(quota.getRoleBytes())));
+            }
+        }
+
+        private static String limit(long count) {
+            return count == 0 ? "-" : Long.toString(count);
+        }
+
+        private static String sizeLimit(long bytes) {
+            return bytes == 0 ? "-" : ByteSizes.text(bytes);
         }
     }
 
-    @Command(name = "delete", description = "Removes the quota of a prefix: quota delete PREFIX.")
+    @Command(name = "delete", description = "Removes a quota: quota delete PREFIX, or quota delete --role ROLE.")
     static final class Delete extends ClientCommand {
+        @Option(names = "--role", description = "removes the quota of this role instead of a prefix")
+        String role = "";
+
         @Override
         int run() {
-            requireArgs(1, 1, "quota delete takes one argument: a prefix");
+            requireTarget(this, role, "delete");
+            var request = QuotaSetRequest.newBuilder();
+            if (!role.isEmpty()) {
+                if (list(this).getRoleQuotasList().stream()
+                        .noneMatch(quota -> quota.getRole().equals(role)))
+                    throw new CommandException(CommandException.ERROR, "no quota found for role " + GoText.quote(role));
+                return set(this, request.setRoleQuota(RoleQuota.newBuilder().setRole(role)), "deleted");
+            }
             var prefix = bytes(args.getFirst());
             if (list(this).getQuotasList().stream()
                     .noneMatch(usage -> usage.getQuota().getPrefix().equals(prefix)))
                 throw new CommandException(CommandException.ERROR, "no quota found for prefix " + GoText.quote(prefix));
-            return set(this, Quota.newBuilder().setPrefix(prefix), "deleted");
+            return set(this, request.setQuota(Quota.newBuilder().setPrefix(prefix)), "deleted");
         }
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param walDir null if it is within the data directory
  */
 record Exporter(Path dataDir, @Nullable Path walDir) {
-    // The fields of a command that only actd has. etcd may ignore just the time and the grant IDs.
+    // The fields of a command that only actd has. etcd may ignore the time, the grant IDs and the quota defaults.
     private static final int FIRST_ACTD_FIELD = 200;
     private static final int LAST_ACTD_FIELD = 299;
 
@@ -86,12 +86,15 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
         for (var field : command.toBuilder()
                 .clearUnixMillis()
                 .clearLeaseGrantIds()
+                .clearQuotaDefaults()
                 .getAllFields()
                 .keySet()) {
             if (field.getNumber() >= FIRST_ACTD_FIELD && field.getNumber() <= LAST_ACTD_FIELD)
                 return "uses " + field.getName();
         }
-        return hasQuotas && (command.hasPut() || command.hasTxn()) ? "is subject to prefix quotas" : null;
+        return hasQuotas && (command.hasPut() || command.hasTxn() || command.hasLeaseGrant())
+                ? "is subject to prefix quotas"
+                : null;
     }
 
     private static void write(Backend backend, Path file) throws IOException {

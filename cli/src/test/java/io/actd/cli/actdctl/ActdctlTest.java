@@ -281,13 +281,45 @@ class ActdctlTest {
     }
 
     @Test
+    void roleQuota_isListedUntilItIsDeleted() {
+        tool.run("role", "add", "limited");
+        assertEquals(
+                "Quota of role \"limited\" set\n",
+                tool.run(
+                                "quota",
+                                "set",
+                                "--role",
+                                "limited",
+                                "--max-request-rate",
+                                "9",
+                                "--max-write-rate",
+                                "8",
+                                "--max-write-byte-rate",
+                                "7",
+                                "--max-watches",
+                                "6")
+                        .out());
+        assertTrue(tool.run("quota", "list").out().replaceAll(" +", " ").endsWith(" 9 8 7 B 6 default limited\n"));
+        assertTrue(tool.run("quota", "set", "p/", "--max-leases", "1").err().contains("need --role"));
+        tool.run("role", "delete", "limited");
+        assertTrue(tool.run("quota", "set", "--role", "limited", "--max-leases", "1")
+                .err()
+                .contains("role name not found"));
+        assertEquals(
+                "Quota of role \"limited\" deleted\n",
+                tool.run("quota", "delete", "--role", "limited").out());
+        assertTrue(tool.run("quota", "delete", "--role", "limited").err().contains("no quota found"));
+    }
+
+    @Test
     void quota_limitsPutsUntilItIsDeleted() {
         assertEquals(
                 "Quota of \"lim/\" set\n",
-                tool.run("quota", "set", "lim/", "--max-bytes", "1.5KiB").out());
+                tool.run("quota", "set", "lim/", "--max-bytes", "1.5KiB", "--max-history-bytes", "2000")
+                        .out());
         tool.run("put", "lim/a", "v");
         assertEquals(
-                "1 - 6 B 1.5 kB lim/",
+                "1 - 6 B 1.5 kB 0 B 2.0 kB lim/",
                 tool.run("quota", "list")
                         .out()
                         .lines()

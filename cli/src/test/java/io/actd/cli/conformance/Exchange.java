@@ -39,7 +39,7 @@ interface Exchange extends AutoCloseable {
 
         /** Returns the text without what depends on the responding member. */
         String content() {
-            return text.replaceAll("\"(cluster_id|member_id|raft_term)\":\"\\d+\",?", "");
+            return text.replaceAll("\"(cluster_id|member_id|raft_term|history_limit_bytes)\":\"\\d+\",?", "");
         }
 
         @Override

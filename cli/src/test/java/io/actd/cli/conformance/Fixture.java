@@ -113,7 +113,7 @@ final class Fixture {
             case "TTL" -> TTL_SECONDS;
             case "rev", "start_revision", "after_revision" -> firstRevision;
             case "revision", "unchanged_since" -> lastRevision;
-            case "unix_millis", "max_keys" -> Long.MAX_VALUE;
+            case "unix_millis", "max_keys", "max_leases", "max_history_bytes" -> Long.MAX_VALUE;
             case "after_index" -> server.status().getRaftAppliedIndex() - 1;
             case "name", "user", "role" -> user;
             case "password" -> Server.PASSWORD;
@@ -252,6 +252,7 @@ final class Fixture {
 
     void setQuota(String limited, long maxBytes) {
         var quota = Quota.newBuilder().setPrefix(copyFromUtf8(limited)).setMaxBytes(maxBytes);
+        if (maxBytes > 0) quota.setMaxHistoryBytes(Long.MAX_VALUE);
         server.extension().quotaSet(QuotaSetRequest.newBuilder().setQuota(quota).build());
     }
 

@@ -45,6 +45,13 @@ final class AuditedFields {
             "quota",
             "max_keys",
             "max_bytes",
+            "max_history_bytes",
+            "role_quota",
+            "max_requests_per_second",
+            "max_writes_per_second",
+            "max_write_bytes_per_second",
+            "max_watches",
+            "max_leases",
             // leases, users, roles, members and alarms
             "ID",
             "TTL",

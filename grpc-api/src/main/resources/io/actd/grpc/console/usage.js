@@ -71,8 +71,8 @@ ${rows.length === MAX_CHILDREN && html`<p class="pager muted">The top ${MAX_CHIL
 
 const PrefixLink = ({ prefix }) => html`<a class="mono" href=${link('usage', { prefix })}>${showKey(prefix) || 'All keys'}</a>`;
 
-function QuotaBar({ used: { quota, keys, live_bytes } }) {
-  const share = Math.max(keys / quota.max_keys || 0, live_bytes / quota.max_bytes || 0);
+function QuotaBar({ used: { quota, keys, live_bytes, history_bytes, history_limit_bytes } }) {
+  const share = Math.max(keys / quota.max_keys || 0, live_bytes / quota.max_bytes || 0, history_bytes / history_limit_bytes || 0);
   return html`<span class="nowrap"><${Bar} value=${share} max=${1} tone=${share >= 1 ? 'bad' : share >= 0.8 ? 'warn' : 'good'} /> ${Math.floor(share * 100)}%</span>`;
 }
 
@@ -92,10 +92,13 @@ const Quotas = ({ quotas }) => html`<${Card} id="quotas" title="Quotas">
 <//>`;
 
 function QuotaDialog({ prefix, quota = {}, onClose }) {
-  const set = ({ keys, bytes }) => write('actd/quota/set', { quota: { prefix: btoa(prefix), max_keys: keys || 0, max_bytes: bytes || 0 } });
+  const set = ({ keys, bytes, history }) => write('actd/quota/set', {
+    quota: { prefix: btoa(prefix), max_keys: keys || 0, max_bytes: bytes || 0, max_history_bytes: history || 0 },
+  });
   return html`<${Dialog} title="Quota of ${showKey(prefix) || 'all keys'}" action="Save quota" onConfirm=${set} onClose=${onClose}>
-    <p>Writes beyond a limit fail. Leave both fields empty to remove the quota.</p>
+    <p>Writes beyond a limit fail. Leave all fields empty to remove the quota.</p>
     <label>Maximum number of keys<input name="keys" type="number" min="1" defaultValue=${quota.max_keys} /></label>
     <label>Maximum live size in bytes<input name="bytes" type="number" min="1" defaultValue=${quota.max_bytes} /></label>
+    <label>Maximum history in bytes<input name="history" type="number" min="1" placeholder="default" defaultValue=${quota.max_history_bytes} /></label>
   <//>`;
 }

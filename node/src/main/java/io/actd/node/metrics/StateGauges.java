@@ -80,6 +80,7 @@ record StateGauges(MetricRegistry registry) {
             forEachQuota(member, (prefix, usage) -> {
                 series.call((double) usage.getKeys(), prefix, "keys");
                 series.call((double) usage.getLiveBytes(), prefix, "bytes");
+                series.call((double) usage.getHistoryBytes(), prefix, "history_bytes");
             });
         });
         registry.gauges("actd_quota_limit", "Limit of a prefix quota, in keys or bytes.", labels, series -> {
@@ -87,12 +88,15 @@ record StateGauges(MetricRegistry registry) {
                 var quota = usage.getQuota();
                 if (quota.getMaxKeys() > 0) series.call((double) quota.getMaxKeys(), prefix, "keys");
                 if (quota.getMaxBytes() > 0) series.call((double) quota.getMaxBytes(), prefix, "bytes");
+                if (usage.getHistoryLimitBytes() > 0)
+                    series.call((double) usage.getHistoryLimitBytes(), prefix, "history_bytes");
             });
         });
     }
 
     private static void forEachQuota(MemberApi member, BiConsumer<String, QuotaUsage> action) {
-        member.state().quotas().stream().limit(MetricFamily.MAX_SERIES / 2).forEach(usage -> {
+        var quotas = member.state().quotas();
+        quotas.list(quotas.defaults()).forEach(usage -> {
             var prefix = TextFormat.escapeBytes(usage.getQuota().getPrefix());
             if (prefix.length() <= MetricFamily.MAX_LABEL_CHARS) action.accept(prefix, usage);
         });

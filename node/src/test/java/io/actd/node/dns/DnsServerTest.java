@@ -5,9 +5,11 @@ import static io.actd.node.dns.DnsMember.freeUrl;
 import static io.actd.registry.dns.Messages.answers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -17,6 +19,8 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.extension.Quota;
+import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.registry.dns.CountingMetrics;
 import io.actd.registry.dns.DnsServer;
 import io.actd.registry.dns.DnsSettings;
@@ -35,7 +39,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -128,6 +134,39 @@ class DnsServerTest {
             member.deletePrefix("/full/a/");
 
             await("b is published", published);
+        } finally {
+            server.stop().join();
+        }
+    }
+
+    @Test
+    void tenantWithNamesOfManyLabels_displacesNoOtherService() throws IOException {
+        var value = "{\"Addr\":\"10.0.0.1:80\"}";
+        for (int i = 0; i < 30; i++) member.put("/shared/m/" + i + "/x".repeat(Math.max(0, 20 - i)) + "/0", value, 0);
+        for (var service : List.of("a", "y", "z")) member.put("/shared/" + service + "/x/x/0", value, 0);
+        var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 50_000);
+        var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
+        var address = new InetSocketAddress("127.0.0.1", Ports.free());
+        var settings = new DnsSettings(List.of(address), List.of(), "z", Duration.ZERO, "/shared/", Optional.empty());
+        Predicate<String> published = service ->
+                DnsMember.query(address, "x.x." + service + ".z", Type.A).getRcode() == Rcode.NOERROR;
+        var server =
+                new DnsServer(settings, "localhost", member.local(), environment, () -> true, new CountingMetrics());
+        try {
+            assertFalse(published.test("z"));
+
+            for (var prefix : List.of("/shared/m/", "/shared/y/")) {
+                var quota = Quota.newBuilder()
+                        .setPrefix(ByteString.copyFromUtf8(prefix))
+                        .setMaxKeys(200);
+                member.apply(InternalRaftRequest.newBuilder()
+                        .setQuotaSet(QuotaSetRequest.newBuilder().setQuota(quota)));
+            }
+
+            await("the others are listed", () -> Stream.of("a", "y", "z").allMatch(published));
+            member.put("/shared/new/x/x/0", value, 0);
+            await("a new service is published", () -> published.test("new"));
+            assertTrue(budgets.of(Budget.DNS).usedBytes() <= 50_000);
         } finally {
             server.stop().join();
         }

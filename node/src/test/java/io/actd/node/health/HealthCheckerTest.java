@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,7 +199,7 @@ class HealthCheckerTest {
 
     @Test
     void exceededQuota_stillRemovesAFailingInstance() {
-        failWhilePutsAreRejected(() -> limitStatusBytes(1), () -> limitStatusBytes(0));
+        failWhilePutsAreRejected(() -> limitBytes("/health/status/", 1), () -> limitBytes("/health/status/", 0));
     }
 
     @Test
@@ -206,14 +207,7 @@ class HealthCheckerTest {
         member.define(id, 0);
         member.awaitPassing(id);
         List<KeyValue> instance = member.list("/svc/");
-        for (int batch = 0; batch < 8; batch++) {
-            var txn = TxnRequest.newBuilder();
-            for (int i = 0; i < 126; i++) {
-                var key = copyFromUtf8("/health/checks/a/" + batch + ":" + i);
-                txn.addSuccessBuilder().setRequestPut(PutRequest.newBuilder().setKey(key));
-            }
-            KVGrpc.newBlockingStub(member.channel()).txn(txn.build());
-        }
+        defineTooMany();
         member.awaitMetric("actd_health_checks\\{status=\"skipped\"} 9");
         member.awaitMetric("actd_health_checks\\{status=\"critical\"} 999");
         assertEquals(instance, member.list("/svc/"));
@@ -222,6 +216,36 @@ class HealthCheckerTest {
         member.awaitMetric("actd_health_checks\\{status=\"skipped\"} 0");
         member.awaitStatus("a/7:125", "critical", "invalid check: not a JSON object");
         assertEquals(instance, member.list("/svc/"));
+    }
+
+    @Test
+    @Tag("slow")
+    void tenantRunsAllChecks_losesOneToAnotherService() {
+        limitBytes("/health/checks/a/", 1 << 20);
+        try {
+            defineTooMany();
+            await("all have a status", () -> member.list("/health/status/a/").size() == 1000);
+
+            member.define(id, 0);
+
+            member.awaitPassing(id);
+            await(
+                    "the stopped check has none",
+                    () -> member.list("/health/status/a/").size() == 999);
+        } finally {
+            limitBytes("/health/checks/a/", 0);
+        }
+    }
+
+    private static void defineTooMany() {
+        for (int batch = 0; batch < 8; batch++) {
+            var txn = TxnRequest.newBuilder();
+            for (int i = 0; i < 126; i++) {
+                var key = copyFromUtf8("/health/checks/a/" + batch + ":" + i);
+                txn.addSuccessBuilder().setRequestPut(PutRequest.newBuilder().setKey(key));
+            }
+            KVGrpc.newBlockingStub(member.channel()).txn(txn.build());
+        }
     }
 
     @ParameterizedTest
@@ -288,9 +312,8 @@ class HealthCheckerTest {
         MaintenanceGrpc.newBlockingStub(member.channel()).alarm(request.build());
     }
 
-    private static void limitStatusBytes(long bytes) {
-        var quota =
-                Quota.newBuilder().setPrefix(copyFromUtf8("/health/status/")).setMaxBytes(bytes);
+    private static void limitBytes(String prefix, long bytes) {
+        var quota = Quota.newBuilder().setPrefix(copyFromUtf8(prefix)).setMaxBytes(bytes);
         ExtensionGrpc.newBlockingStub(member.channel())
                 .quotaSet(QuotaSetRequest.newBuilder().setQuota(quota).build());
     }

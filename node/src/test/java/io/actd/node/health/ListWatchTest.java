@@ -8,6 +8,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.registry.client.ListWatch;
+import io.actd.registry.client.Tenants;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class ListWatchTest {
             deliveries.add(delivery);
             return delivery.handled();
         });
-        assertEquals(new ListWatch.ListStarted(), next());
+        assertEquals(new ListWatch.ListStarted(new Tenants(List.of())), next());
         assertListed("listed");
     }
 
@@ -81,7 +82,7 @@ class ListWatchTest {
     void handlerFails_getsAnotherList() throws InterruptedException {
         handled.completeExceptionally(new IllegalStateException("expected"));
 
-        assertEquals(new ListWatch.ListStarted(), next());
+        assertEquals(new ListWatch.ListStarted(new Tenants(List.of())), next());
         assertListed("listed");
     }
 

@@ -374,10 +374,14 @@ abstract sealed class KeyHistory {
      * index. Otherwise "delete, then compact" would free no memory.
      */
     final @Nullable KeyHistory compacted(long revision) {
-        int newest = find(revision);
-        if (newest < 0) return this;
-        int first = isTombstone(newest) ? newest + 1 : newest;
+        int first = firstKept(revision);
         if (first == size()) return null;
         return first == 0 ? this : suffixFrom(first);
+    }
+
+    /** Returns the position of the first change that a compaction at this revision keeps, or the size if it keeps none. */
+    final int firstKept(long revision) {
+        int newest = find(revision);
+        return newest < 0 || isTombstone(newest) ? newest + 1 : newest;
     }
 }

@@ -1,5 +1,7 @@
 package io.actd.persistence.mvcc;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The size of current key-values as quotas and usage reports count it, or a change of that size.
  *
@@ -14,8 +16,8 @@ public record LiveSize(long keys, long bytes) {
         return new LiveSize(1, bytes);
     }
 
-    static LiveSize of(KeyHistory history) {
-        return history.isLive() ? ofKey(history.liveBytes()) : ZERO;
+    static LiveSize of(@Nullable KeyHistory history) {
+        return history != null && history.isLive() ? ofKey(history.liveBytes()) : ZERO;
     }
 
     /** Returns the sum. */

@@ -307,8 +307,7 @@ public final class MvccStore {
 
     /** Returns the size of one key in the latest index, which includes a write in progress. */
     public LiveSize liveSize(ByteString key) {
-        var history = index.get(key.toByteArray());
-        return history == null ? LiveSize.ZERO : LiveSize.of(history);
+        return LiveSize.of(index.get(key.toByteArray()));
     }
 
     /** Like {@link #liveSize}, for each live key of a range in ascending order. */
@@ -316,6 +315,20 @@ public final class MvccStore {
         for (var keys = index.slice(range).ascending(); keys.next(); ) {
             var history = keys.history();
             if (history.isLive()) action.accept(ByteString.copyFrom(keys.key()), LiveSize.of(history));
+        }
+    }
+
+    /**
+     * Passes the size of each key's history to {@code action}, and may omit keys that have none. The sizes do not depend on
+     * how much a compaction has removed so far. Writer thread only.
+     */
+    public void forEachHistorySize(KeyRange range, BiConsumer<ByteString, HistorySize> action) {
+        if (compactedRevision == revision) return;
+        for (var keys = index.slice(range).ascending(); keys.next(); ) {
+            var history = keys.history();
+            if (history.size() == 1 || history.main(history.size() - 1) <= compactedRevision) continue;
+            var key = ByteString.copyFrom(keys.key());
+            action.accept(key, HistorySize.of(history, key.size(), compactedRevision));
         }
     }
 
@@ -409,6 +422,7 @@ public final class MvccStore {
         compactedRevision = atRevision;
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
         compactions.add(new PhysicalCompaction(this, atRevision, previous, compactions.dropLastIfFull()));
+        if (sizeListener != null) sizeListener.onCompacted();
         return null;
     }
 
@@ -492,7 +506,12 @@ public final class MvccStore {
      */
     public boolean isFragmented(boolean outOfSpace) {
         long threshold = outOfSpace ? 1 + sizeInUseBytes() / 20 : Math.max(MIN_RECLAIMABLE_BYTES, sizeInUseBytes() / 4);
-        return recordStats.removedBytes() - reclaimedBytes >= threshold;
+        return reclaimableBytes() >= threshold;
+    }
+
+    /** Returns the size of the records that compactions have deleted since the last {@link #defragment}. */
+    public long reclaimableBytes() {
+        return recordStats.removedBytes() - reclaimedBytes;
     }
 
     private void reclaimInChunks(LongConsumer pause) {

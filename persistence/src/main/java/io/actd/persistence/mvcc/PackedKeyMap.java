@@ -70,6 +70,14 @@ public final class PackedKeyMap {
         return previous;
     }
 
+    /** Returns the value of a key, 0 if it has none. */
+    public synchronized long get(byte[] key) {
+        var block = blocks.floorEntry(key);
+        if (block == null) return 0;
+        var cursor = new Cursor(block);
+        return cursor.seek(key) ? cursor.value : 0;
+    }
+
     /** The smallest key that is not less than {@code key}, null if there is none. */
     public synchronized byte @Nullable [] ceilingKey(byte[] key) {
         var block = blocks.floorEntry(key);

@@ -124,9 +124,8 @@ final class UsageScan {
         tally.keys = history.isLive() ? 1 : 0;
         tally.liveBytes = history.liveBytes();
         tally.writes = history.size() - 1L - history.find(window.afterRevision());
-        int kept = history.find(compactedRevision);
         int end = history.isLive() ? history.size() - 1 : history.size();
-        for (int at = kept < 0 || history.isTombstone(kept) ? kept + 1 : kept; at < end; at++) {
+        for (int at = history.firstKept(compactedRevision); at < end; at++) {
             tally.historyBytes += history.isTombstone(at) ? key.length : history.recordBytes(at);
         }
         return tally;

@@ -84,7 +84,10 @@ public final class WriteTxn {
         var indexKey = key.toByteArray();
         int sub = nextSub++;
         int liveBytes = key.size() + value.size();
-        if (sizeListener != null) sizeListener.onChange(key, store.liveSize(key), LiveSize.ofKey(liveBytes));
+        if (sizeListener != null) {
+            var before = store.index.get(indexKey);
+            sizeListener.onChange(key, LiveSize.of(before), LiveSize.ofKey(liveBytes), HistorySize.ofLive(before));
+        }
         var history =
                 store.index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes);
         if (history.version() == 1) addedKeys++;
@@ -129,7 +132,11 @@ public final class WriteTxn {
             var indexKey = keys.key();
             var key = ByteString.copyFrom(indexKey);
             int sub = nextSub++;
-            if (sizeListener != null) sizeListener.onChange(key, LiveSize.of(keys.history()), LiveSize.ZERO);
+            if (sizeListener != null) {
+                var live = keys.history();
+                var added = HistorySize.ofLive(live).plus(HistorySize.ofTombstone(key.size()));
+                sizeListener.onChange(key, LiveSize.of(live), LiveSize.ZERO, added);
+            }
             store.index.delete(indexKey, main, sub);
             addedKeys--;
             add(

@@ -24,6 +24,7 @@ import io.actd.persistence.state.deduplication.RequestDeduplicator;
 import io.actd.persistence.state.deduplication.RequestTable;
 import io.actd.persistence.state.history.RevisionTimes;
 import io.actd.persistence.state.lease.LeaseTable;
+import io.actd.persistence.state.quota.Capacity;
 import io.actd.persistence.state.quota.QuotaTable;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
@@ -69,9 +70,10 @@ final class AppliedState implements State {
         this.store =
                 MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
         this.appliedRevision = store.revision();
-        this.quotas = QuotaTable.load(backend, store);
         this.times = RevisionTimes.load(backend, store.revision());
         this.cluster = ClusterTable.load(backend, options.version());
+        var capacity = new Capacity(options.quotaBytes(), environment.memory().of(Budget.STATE));
+        this.quotas = QuotaTable.load(backend, store, capacity, cluster::allows);
         this.alarms = AlarmTable.load(backend);
         this.consistentIndex = ConsistentIndex.load(backend);
 
@@ -96,8 +98,11 @@ final class AppliedState implements State {
                 new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
         var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
-        Supplier<Result> execution = () -> apply(command.evaluate(this, caller));
-        return hasId ? requests.execute(entry, alarm, execution) : execution.get();
+        var limited = quotas.limit(this, entry);
+        Supplier<Result> execution = () -> apply(command.evaluate(limited, caller));
+        return hasId
+                ? requests.execute(entry, alarm, limited.commandQuota().maxRequestIdBytes(), execution)
+                : execution.get();
     }
 
     static Result apply(Command.Effect effect) {

@@ -17,11 +17,11 @@ import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.state.cluster.V2Entry;
 import io.actd.persistence.state.deduplication.RequestDeduplicator;
 import io.actd.persistence.state.lease.LeaseView;
+import io.actd.persistence.state.quota.QuotaTable;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
-import io.actd.protocol.extension.QuotaUsage;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
@@ -320,9 +320,9 @@ public final class StateMachine implements AutoCloseable {
         return current.alarms;
     }
 
-    /** Returns the quotas with their usage, in the order of their prefixes. */
-    public List<QuotaUsage> quotas() {
-        return current.quotas.list();
+    /** Returns the quotas of the current store. Do not keep the result. */
+    public QuotaTable quotas() {
+        return current.quotas;
     }
 
     /** Returns the results that the current store keeps for retries. Do not keep the result. */

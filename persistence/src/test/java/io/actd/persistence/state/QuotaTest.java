@@ -18,11 +18,13 @@ import io.actd.persistence.mvcc.LiveSize;
 import io.actd.persistence.state.quota.QuotaSet;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaUsage;
+import io.actd.protocol.extension.UndoRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -129,7 +131,7 @@ class QuotaTest {
                         random.below(2) * random.below(16));
             if (random.below(20) == 0) machine.flush();
             if (random.below(40) == 0) machine.crash();
-            var before = machine.state().quotas();
+            var before = machine.state().quotas().list(null);
             var command = random.next(machine.state().store().revision()).build();
             if (machine.apply(command.toBuilder()).outcome() instanceof Outcome.Failure failure
                     && failure.error() == EtcdError.QUOTA_EXCEEDED) {
@@ -143,11 +145,77 @@ class QuotaTest {
                 accepted.add(command);
                 assertFalse(grewBeyondALimit(before, machine), command::toString);
             }
-            for (var usage : machine.state().quotas()) {
+            for (var usage : machine.state().quotas().list(null)) {
                 assertEquals(scan(machine, usage.getQuota()), new LiveSize(usage.getKeys(), usage.getLiveBytes()));
             }
         }
         assertTrue(rejections > 5, rejections + " rejections");
+    }
+
+    private void limitHistory(String prefix, long bytes) {
+        var quota = Quota.newBuilder().setPrefix(bytes(prefix)).setMaxHistoryBytes(bytes);
+        machine.apply(command().setQuotaSet(QuotaSetRequest.newBuilder().setQuota(quota)));
+    }
+
+    @Test
+    void historyAtItsLimit_rejectsEveryKindOfPutUntilACompaction() {
+        limitHistory("t/", 100);
+        machine.put("t/a", "v".repeat(200));
+        machine.put("t/a", "w".repeat(200));
+        var detail = "prefix \"t/\" is limited to 100 bytes of history, which a compaction frees";
+
+        assertExceeded(detail, command().setPut(put("t/new", "")));
+        assertExceeded(detail, command().setPut(put("t/a", "").setIgnoreValue(true)));
+        assertExceeded(detail, command().setTxn(txn(op(put("t/b", "")), op(delete("t/", "\0")))));
+        assertExceeded(
+                detail,
+                command()
+                        .setUndo(UndoRequest.newBuilder()
+                                .setKey(bytes("t/a"))
+                                .setToRevision(2)
+                                .setUnchangedSince(3)));
+        machine.compact(3);
+        machine.put("t/a", "");
+        machine.delete(delete("t/a"));
+        assertExceeded(detail, command().setPut(put("t/a", "")));
+    }
+
+    @Test
+    void historyOfANestedQuota_doesNotCountForItsParent() {
+        limitHistory("t/", 1);
+        machine.put("t/a/1", "");
+        machine.put("t/a/1", "");
+        set("t/a/", 5, 0);
+        machine.put("t/a/1", "");
+        machine.put("t/b", "");
+
+        set("t/a/", 0, 0);
+        assertEquals(EtcdError.QUOTA_EXCEEDED, errorOf(machine.apply(command().setPut(put("t/c", "")))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void randomCommands_historyIsTheSameAfterARestartAndAPhysicalCompaction(long seed) {
+        var random = new RandomCommands(seed);
+        long compared = 0;
+        for (int step = 0; step < 400; step++) {
+            if (random.below(10) == 0)
+                limitHistory(List.of("", "a", "c", "h").get(random.below(4)), random.below(3) * 2000L);
+            long revision = machine.state().store().revision();
+            if (random.below(20) == 0)
+                machine.apply(command()
+                        .setCompaction(CompactionRequest.newBuilder().setRevision(revision - random.below(5))));
+            machine.apply(random.next(revision));
+            if (random.below(10) > 0) continue;
+            var counted = machine.state().quotas().list(null);
+            if (random.below(2) == 0) machine.removeCompacted();
+            machine.reopen();
+            assertEquals(counted, machine.state().quotas().list(null));
+            compared += counted.stream()
+                    .filter(usage -> usage.getHistoryBytes() > 0)
+                    .count();
+        }
+        assertTrue(compared > 10, compared + " histories");
     }
 
     private static boolean grewBeyondALimit(List<QuotaUsage> before, StateMachineFixture after) {

@@ -2,6 +2,7 @@ package io.actd.registry.client;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.actd.actors.request.MemberInfo;
 import io.actd.actors.request.RpcException;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.protocol.EtcdError;
@@ -46,8 +47,8 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
     /** What a handler receives. */
     public sealed interface Update {}
 
-    /** A list follows. It may end early, with the start of the next. */
-    public record ListStarted() implements Update {}
+    /** A list follows. It may end early, with the start of the next. A change of the tenants starts one too. */
+    public record ListStarted(Tenants tenants) implements Update {}
 
     /** The list is complete, so keys that were not in it do not exist. */
     public record ListEnded() implements Update {}
@@ -91,19 +92,19 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
     }
 
     private Source<Update, ?> from(long revision) {
-        int storeId = client.processor().info().storeId();
+        var listed = client.processor().info();
         var lists = Source.from(prefixes).flatMapConcat(prefix -> client.list(KeyRange.ofPrefix(prefix), revision)
                 .mapConcat(page -> updates(prefix, page, true)));
-        return Source.<Update>single(new ListStarted())
+        return Source.<Update>single(new ListStarted(new Tenants(listed.quotaPrefixes())))
                 .concatLazy(lists)
                 .concatLazy(Source.single(new ListEnded()))
-                .concatLazy(Source.lazySource(() -> watch(revision + 1, storeId)));
+                .concatLazy(Source.lazySource(() -> watch(revision + 1, listed)));
     }
 
     /** Completes as soon as one of the watches ends, or another list is due. */
-    private Source<Update, ?> watch(long startRevision, int storeId) {
+    private Source<Update, ?> watch(long startRevision, MemberInfo listed) {
         Source<Update, ?> all = Source.tick(POLL_INTERVAL, POLL_INTERVAL, List.<Update>of())
-                .takeWhile(none -> storeId == client.processor().info().storeId() && !relist.getAsBoolean())
+                .takeWhile(none -> isCurrent(listed) && !relist.getAsBoolean())
                 .mapConcat(none -> none);
         for (var prefix : prefixes) {
             var events = client.watch(KeyRange.ofPrefix(prefix), startRevision)
@@ -112,6 +113,11 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
             all = all.merge(events.mapConcat(page -> updates(prefix, page, false)), true);
         }
         return all;
+    }
+
+    private boolean isCurrent(MemberInfo listed) {
+        var now = client.processor().info();
+        return now.storeId() == listed.storeId() && now.quotaPrefixes().equals(listed.quotaPrefixes());
     }
 
     /** Returns a lazy view. */

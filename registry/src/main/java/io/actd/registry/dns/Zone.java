@@ -1,6 +1,7 @@
 package io.actd.registry.dns;
 
 import com.google.protobuf.ByteString;
+import io.actd.registry.client.FairShares;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ import org.xbill.DNS.Name;
  */
 final class Zone {
     // Estimates of the heap, without the bytes of keys, names and data.
-    private static final int KEY_BYTES = 150;
+    private static final int KEY_BYTES = 270;
     private static final int OWNER_BYTES = 120;
     private static final int RECORD_BYTES = 170;
     private static final int NODE_BYTES = 450;
@@ -33,7 +34,7 @@ final class Zone {
     record Owner(Name name, List<Rdata> records) {}
 
     /** Replaces all that a key publishes. */
-    record Change(ByteString key, List<Owner> owners) {}
+    record Change(ByteString tenant, ByteString key, List<Owner> owners) {}
 
     /** The distinct records of one name and type, with the lowest of their TTLs (RFC 2181 §5.2). */
     record RecordSet(long ttlSeconds, List<ByteString> data) {
@@ -58,6 +59,7 @@ final class Zone {
     private final Name origin;
     private final Map<ByteString, List<Owner>> byKey = new HashMap<>();
     private final Map<Name, Node> nodes = new HashMap<>();
+    private final FairShares shares = new FairShares();
     private long bytes;
 
     /** @param apex the records that no key publishes */
@@ -78,20 +80,38 @@ final class Zone {
         return node.byType;
     }
 
-    /** Applies the changes in one step. Returns the keys that were left out because they would exceed the limit. */
-    synchronized List<ByteString> apply(List<Change> changes, long limitBytes) {
-        var leftOut = new ArrayList<ByteString>();
+    /** Applies the changes in one step. Returns the keys, new or old, that were left out to stay within the limit. */
+    synchronized List<FairShares.Charge> apply(List<Change> changes, long limitBytes) {
+        var leftOut = new ArrayList<FairShares.Charge>();
         for (var change : changes) {
             remove(change.key());
             if (change.owners().isEmpty()) continue;
             byKey.put(change.key(), change.owners());
             count(change.key(), change.owners(), 1);
-            if (bytes > limitBytes) {
-                remove(change.key());
-                leftOut.add(change.key());
+            shares.add(change.tenant(), change.key(), unsharedBytes(change));
+            while (bytes > limitBytes && !byKey.isEmpty()) {
+                var dropped = shares.nextToDrop(limitBytes);
+                remove(dropped.key());
+                leftOut.add(dropped);
             }
         }
         return leftOut;
+    }
+
+    /** What a key would take if no other key had any of its names, so that its cost does not depend on other keys. */
+    private long unsharedBytes(Change change) {
+        long sum = KEY_BYTES + (long) change.key().size();
+        var below = origin;
+        for (var owner : change.owners()) {
+            var name = owner.name();
+            sum += OWNER_BYTES + name.length();
+            for (var record : owner.records())
+                sum += RECORD_BYTES + record.data().size();
+            if (below.subdomain(name)) continue; // counted with the previous owner
+            sum += (long) (name.labels() - origin.labels()) * (NODE_BYTES + name.length());
+            below = name;
+        }
+        return sum;
     }
 
     /** Returns an estimate of the heap in use. */
@@ -100,6 +120,7 @@ final class Zone {
     }
 
     private void remove(ByteString key) {
+        shares.remove(key);
         var owners = byKey.remove(key);
         if (owners != null) count(key, owners, -1);
     }

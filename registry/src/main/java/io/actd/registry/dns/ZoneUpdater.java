@@ -8,6 +8,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.registry.client.ListWatch;
+import io.actd.registry.client.Tenants;
 import io.actd.registry.dns.Zone.Owner;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class ZoneUpdater {
     private final MemoryBudgets.Share memory;
     private final DnsMetrics metrics;
     private final RateLimitedLogger warnings;
+    private volatile Tenants tenants = new Tenants(List.of());
     private volatile Zone updated;
     private volatile @Nullable Zone served;
     private volatile boolean incomplete;
@@ -59,33 +61,40 @@ final class ZoneUpdater {
     void apply(ListWatch.Update update) {
         switch (update) {
             case ListWatch.ListStarted started -> {
+                tenants = started.tenants();
                 updated = emptyZone.get();
                 incomplete = false;
             }
             case ListWatch.ListEnded ended -> served = updated;
             case ListWatch.Changes(var prefix, var changes) -> {
                 var parsed =
-                        changes.stream().map(change -> parse(prefix, change)).toList();
-                for (var key : updated.apply(parsed, memory.limitBytes())) {
+                        changes.stream().map(change -> toChange(prefix, change)).toList();
+                for (var dropped : updated.apply(parsed, memory.limitBytes())) {
                     incomplete = true;
-                    skip(key, "memory", "the memory budget of DNS is exhausted");
+                    skip(
+                            dropped.key(),
+                            "memory",
+                            "the memory budget of DNS is exhausted for " + Tenants.describe(dropped.tenant()));
                 }
             }
         }
         memory.setUsedBytes(updated.bytes());
     }
 
-    private Zone.Change parse(ByteString prefix, ListWatch.Change change) {
-        var key = prefix.concat(change.id());
-        if (change.deleted()) return new Zone.Change(key, List.of());
+    private Zone.Change toChange(ByteString prefix, ListWatch.Change change) {
+        return new Zone.Change(tenants.of(prefix, change.id()), prefix.concat(change.id()), parse(prefix, change));
+    }
+
+    private List<Owner> parse(ByteString prefix, ListWatch.Change change) {
+        if (change.deleted()) return List.of();
         try {
             if (change.tooLong())
                 throw new IllegalArgumentException("longer than " + ListWatch.MAX_ID_BYTES + " bytes");
             var parser = Objects.requireNonNull(parsers.get(prefix));
-            return new Zone.Change(key, parser.parse(change.id().toStringUtf8(), change.keyValue()));
+            return parser.parse(change.id().toStringUtf8(), change.keyValue());
         } catch (IllegalArgumentException e) {
-            skip(key, "invalid", String.valueOf(e.getMessage()));
-            return new Zone.Change(key, List.of());
+            skip(prefix.concat(change.id()), "invalid", String.valueOf(e.getMessage()));
+            return List.of();
         }
     }
 

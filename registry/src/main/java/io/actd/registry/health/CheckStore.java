@@ -10,6 +10,7 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.registry.client.LocalClient;
+import io.actd.registry.client.Tenants;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * An instance key belongs to its check if it has the mod revision of the status key, because one Txn puts both.
  */
 record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
-    static final ByteString DEFINITIONS = ByteString.copyFromUtf8("/health/checks/");
+    static final ByteString DEFINITIONS = Tenants.CHECKS;
     static final ByteString STATUSES = ByteString.copyFromUtf8("/health/status/");
 
     /** See {@link LocalClient#get}. */
@@ -43,9 +44,9 @@ record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
 
     /** Deletes the instance key and the outdated status key. Unlike {@link #write}, this needs no space. */
     CompletionStage<TxnResponse> withdraw(ByteString id, long definitionRevision) {
-        return propose(ifDefinition(id, definitionRevision)
-                .addSuccess(delete(STATUSES.concat(id)))
-                .addSuccess(delete(servicePrefix.concat(id))));
+        var txn = ifDefinition(id, definitionRevision).addSuccess(delete(STATUSES.concat(id)));
+        if (DefinitionParser.isInstance(id)) txn.addSuccess(delete(servicePrefix.concat(id)));
+        return propose(txn);
     }
 
     /** Deletes the keys of a check that has no definition, except an instance key that has another mod revision. */

@@ -5,12 +5,14 @@ import io.actd.actors.peer.RateLimitedLogger;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.registry.client.FairShares;
 import io.actd.registry.client.ListWatch;
 import io.actd.registry.client.LocalClient;
+import io.actd.registry.client.Tenants;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,7 +62,7 @@ public final class HealthChecker {
 
     static final int MAX_CHECKS = 1000;
 
-    /** Checks that have a status go first, so that definitions beyond the limit displace none, even under a new leader. */
+    /** Checks that have a status go first, so that definitions beyond the limit displace none of their tenant, even under a new leader. */
     private static final List<ByteString> PREFIXES = List.of(CheckStore.STATUSES, CheckStore.DEFINITIONS);
 
     private static final Duration TICK = Duration.ofMillis(100);
@@ -70,7 +72,7 @@ public final class HealthChecker {
     private final LocalClient client;
     private final ByteString servicePrefix;
     private final Check.Dependencies dependencies;
-    private final Map<ByteString, Check> checks = new HashMap<>();
+    private final Map<ByteString, Check> checks = new LinkedHashMap<>();
 
     /** The checks that ran before the current list, and whose definitions have not been in it so far. */
     private final Set<ByteString> unlisted = new HashSet<>();
@@ -79,6 +81,8 @@ public final class HealthChecker {
     private final List<CompletableFuture<?>> removals = new ArrayList<>();
 
     private @Nullable Leadership leadership;
+    private Tenants tenants = new Tenants(List.of());
+    private FairShares shares = new FairShares();
     private int definitions;
 
     /** Whether a definition has found no room since the last list started. */
@@ -200,6 +204,9 @@ public final class HealthChecker {
     private void apply(ListWatch.Update update, CheckStore store) {
         switch (update) {
             case ListWatch.ListStarted started -> {
+                tenants = started.tenants();
+                shares = new FairShares();
+                checks.keySet().forEach(this::charge);
                 unlisted.addAll(checks.keySet());
                 definitions = 0;
                 incomplete = false;
@@ -239,15 +246,33 @@ public final class HealthChecker {
     /** Starts or replaces a check, if there is room. */
     private void run(ByteString id, KeyValue source, CheckStore store) {
         var replaced = checks.get(id);
-        if (replaced == null && checks.size() == MAX_CHECKS) {
-            incomplete = true;
-            warnSkipped("the limit is " + MAX_CHECKS + " checks");
-            return;
-        }
+        if (replaced == null && checks.size() == MAX_CHECKS && !makeRoom(id, store)) return;
         var check = new Check(this, id, source, store, dependencies);
         if (replaced != null) stop(replaced);
         checks.put(id, check);
+        charge(id);
         check.start();
+    }
+
+    private void charge(ByteString id) {
+        shares.add(tenants.of(CheckStore.DEFINITIONS, id), id, 1);
+    }
+
+    /** Stops a check of a tenant that has more than its share. Returns false if that is the tenant of the new check. */
+    private boolean makeRoom(ByteString id, CheckStore store) {
+        charge(id);
+        var dropped = shares.nextToDrop(MAX_CHECKS);
+        shares.remove(id);
+        incomplete = true;
+        warnSkipped("the limit of " + MAX_CHECKS + " checks is reached for " + Tenants.describe(dropped.tenant()));
+        var running = checks.get(dropped.key());
+        if (running != null) stop(running);
+        // An instance that nobody probes must not stay published.
+        if (store.get(CheckStore.STATUSES, dropped.key()).getVersion() != 0) {
+            long revision = store.get(CheckStore.DEFINITIONS, dropped.key()).getModRevision();
+            removals.add(store.withdraw(dropped.key(), revision).toCompletableFuture());
+        }
+        return running != null;
     }
 
     /** The status key identifies the check's own instance key, but may have been deleted with the definition. */
@@ -263,6 +288,7 @@ public final class HealthChecker {
 
     private void stop(Check check) {
         checks.remove(check.id());
+        shares.remove(check.id());
         unlisted.remove(check.id());
         timers.cancel(check);
         check.stop();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.registry.client.Tenants;
 import io.actd.registry.dns.Zone.Change;
 import io.actd.registry.dns.Zone.Owner;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class ResponderTest {
     private final Responder responder = new Responder(ORIGIN, () -> zone, new CountingMetrics());
 
     private void publish(String key, List<Owner> owners) {
-        zone.apply(List.of(new Change(copyFromUtf8(key), owners)), Long.MAX_VALUE);
+        zone.apply(List.of(new Change(Tenants.NONE, copyFromUtf8(key), owners)), Long.MAX_VALUE);
     }
 
     private void register(String service, String... addresses) {

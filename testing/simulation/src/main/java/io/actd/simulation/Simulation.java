@@ -400,7 +400,8 @@ public final class Simulation {
             clients.add(new Compactor(context, watches.log()::seenRevision, settings.compactEveryNanos()));
             if (isMixedSeed(1, 4)) clients.add(new ExpiringPutClient(context));
             if (isMixedSeed(2, 4)) clients.add(new UndoClient(context));
-            if (isMixedSeed(3, 4)) clients.add(new QuotaClient(context));
+            // The second kind of seed has authentication.
+            if (isMixedSeed(3, 4) || isMixedSeed(5, 8)) clients.add(new QuotaClient(context));
             if (isMixedSeed(1, 3)) {
                 for (int i = 0; i < LOCK_CLIENTS; i++) clients.add(new LockClient(context));
             }

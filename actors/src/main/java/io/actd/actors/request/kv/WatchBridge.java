@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.CallBudget;
 import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.RoleLimits;
 import io.actd.actors.request.RpcException;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchHub;
@@ -97,6 +98,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
         private final CallBudget.Reservation memory = CallBudget.forWatches(call);
 
+        private final RoleLimits.Watches quota = RoleLimits.forWatches(call);
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
         /** True while a request waits until this member can validate the caller's token. */
@@ -142,6 +144,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         @Override
         public void postStop() {
             memory.close();
+            quota.close();
             opened.thenAccept(ref -> ref.tell(WatchStream.Closed.INSTANCE));
         }
 
@@ -171,6 +174,16 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
             } catch (RequestException denied) {
                 return denied.error();
             }
+        }
+
+        @Override
+        public @Nullable RequestException admit(int watches) {
+            return quota.tryGrowTo(watches);
+        }
+
+        @Override
+        public void onCanceled(int watches) {
+            quota.shrinkTo(watches);
         }
 
         @Override

@@ -86,7 +86,8 @@ public final class EmbeddedServer {
                 .toList();
         return members + " " + state.alarms().any(AlarmType.NOSPACE) + " "
                 + state.alarms().any(AlarmType.CORRUPT) + " " + state.auth().enabled() + " "
-                + state.quotas().stream().map(QuotaUsage::getQuota).toList();
+                + state.quotas().list(null).stream().map(QuotaUsage::getQuota).toList() + " "
+                + state.quotas().roles();
     }
 
     /** With {@code true}, drops all messages from and to other members; with {@code false}, stops doing so. */

@@ -217,7 +217,8 @@ public final class AuthState {
         return KeyRanges.cover(ranges, key, rangeEnd) ? null : EtcdError.PERMISSION_DENIED;
     }
 
-    static AuthState of(State state) {
+    /** Returns the users and roles of a state. */
+    public static AuthState of(State state) {
         return state.table(AuthTable.class).current();
     }
 

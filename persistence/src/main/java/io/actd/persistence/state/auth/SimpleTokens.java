@@ -1,5 +1,7 @@
 package io.actd.persistence.state.auth;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Clock;
 import java.time.Duration;
@@ -30,7 +32,10 @@ public final class SimpleTokens {
     private final Clock clock;
     private final long limitBytes;
 
-    /** Beyond {@code limitBytes}, the least recently used token is evicted, and its client must authenticate again. */
+    /**
+     * Beyond {@code limitBytes}, the user with the most tokens loses the least recently used one, whose client must
+     * authenticate again.
+     */
     public SimpleTokens(Clock clock, long limitBytes) {
         this.clock = clock;
         this.limitBytes = limitBytes;
@@ -66,7 +71,10 @@ public final class SimpleTokens {
 
     private void removeIdle() {
         long now = clock.nanoTime();
+        var counts = HashMultiset.create(Iterables.transform(logins.values(), login -> login.user));
+        int most = counts.elementSet().stream().mapToInt(counts::count).max().orElse(0);
         logins.entrySet().stream()
+                .filter(entry -> counts.count(entry.getValue().user) == most)
                 .max(Map.Entry.comparingByValue((a, b) -> Long.compare(now - a.lastUsedNanos, now - b.lastUsedNanos)))
                 .ifPresent(idle -> logins.remove(idle.getKey()));
     }

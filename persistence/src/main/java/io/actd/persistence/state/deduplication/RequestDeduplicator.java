@@ -38,8 +38,10 @@ public final class RequestDeduplicator {
      *
      * @param alarm the error of an alarm that blocks the command. It does not affect a retry, and is not kept, so the
      *     client can send the same ID again later
+     * @param maxUserBytes how many bytes of results may be kept for the user
      */
-    public Result execute(InternalRaftRequest command, @Nullable EtcdError alarm, Supplier<Result> executor) {
+    public Result execute(
+            InternalRaftRequest command, @Nullable EtcdError alarm, long maxUserBytes, Supplier<Result> executor) {
         var fingerprint = RequestFingerprint.parse(command.getClientRequestId());
         if (fingerprint == null || fingerprint.unixMillis() < 0) throw reject(EtcdError.REQUEST_ID_INVALID, "");
         var key = key(command, fingerprint);
@@ -51,25 +53,29 @@ public final class RequestDeduplicator {
             return ResultCodec.decode(record, store, headers);
         }
         long now = command.getUnixMillis();
-        var error = table.check(key, now);
+        var error = table.check(key, now, maxUserBytes);
         if (error != null)
             throw reject(error, new RequestId.ClusterTime(now, table.usableMillis(key.user(), now)).toString());
         RequestException.throwIfError(alarm);
 
         try {
             var result = executor.get();
-            keep(key, fingerprint, ResultCodec.encode(result, store.revision()), now);
+            int maxBytes =
+                    table.isHalfFull(key, now, maxUserBytes) ? ResultCodec.REDUCED_MAX_BYTES : ResultCodec.MAX_BYTES;
+            keep(key, fingerprint, ResultCodec.encode(result, store.revision(), maxBytes), now, maxUserBytes);
             return result;
         } catch (RequestException e) {
             // An undo finds out only while it is evaluated whether the alarm blocks it.
-            if (e.error() != EtcdError.NO_SPACE) keep(key, fingerprint, ResultCodec.encode(e.toFailure()), now);
+            if (e.error() != EtcdError.NO_SPACE)
+                keep(key, fingerprint, ResultCodec.encode(e.toFailure()), now, maxUserBytes);
             throw e;
         }
     }
 
-    private void keep(RequestTable.Key key, RequestFingerprint fingerprint, byte[] result, long nowMillis) {
+    private void keep(
+            RequestTable.Key key, RequestFingerprint fingerprint, byte[] result, long nowMillis, long maxUserBytes) {
         var record = ByteBuffer.allocate(Long.BYTES + result.length).putLong(fingerprint.request());
-        table.add(key, record.put(result).array(), nowMillis);
+        table.add(key, record.put(result).array(), nowMillis, maxUserBytes);
     }
 
     private RequestTable.Key key(InternalRaftRequest command, RequestFingerprint fingerprint) {

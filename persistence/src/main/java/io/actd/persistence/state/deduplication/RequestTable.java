@@ -8,8 +8,9 @@ import io.actd.raft.invariant.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Nobody can evict much of what others need.</b> A partition has the IDs of one user from one hour, and evicts its
  * oldest first. When the whole table is full, the largest partition shrinks. The hour keeps IDs from a wrong clock apart
- * from the others.
+ * from the others. A tenant also has
+ * a limit for all its partitions together.
  *
  * <p><b>A clock that is set back repeats times,</b> and a new ID with the time of an evicted one looks like its retry. So
  * results stay for a day while there is room, and if the current time was evicted nevertheless, {@link #usableMillis} names
@@ -83,7 +85,7 @@ public final class RequestTable {
 
     private final BufferedBackend backend;
     private final Predicate<Feature> features;
-    private final Map<Owner, Partition> partitions = new HashMap<>();
+    private final NavigableMap<Owner, Partition> partitions = new TreeMap<>(OWNERS);
     private final TreeSet<Partition> byAge =
             new TreeSet<>(Comparator.comparingLong(Partition::oldest).thenComparing(Partition::owner, OWNERS));
     private final TreeSet<Partition> bySize =
@@ -132,7 +134,7 @@ public final class RequestTable {
 
     /** Returns the error for an ID that {@link #get} did not find, or null if it is certainly new and may be added. */
     @Nullable
-    EtcdError check(Key key, long commandMillis) {
+    EtcdError check(Key key, long commandMillis, long maxUserBytes) {
         long validFrom = commandMillis - RETENTION_MILLIS;
         if (key.time() < validFrom || skipEvicted(key.user(), key.time()) > key.time())
             return EtcdError.REQUEST_ID_TOO_OLD;
@@ -140,7 +142,7 @@ public final class RequestTable {
         var partition = partitions.get(key.owner());
         boolean filling = sizeBytes > MAX_BYTES - MAX_PARTITION_BYTES / 2
                 || (partition != null
-                        && partition.bytes() > MAX_PARTITION_BYTES / 2
+                        && partition.bytes() > Math.min(MAX_PARTITION_BYTES, maxUserBytes) / 2
                         && (!corrections || partition.oldest() >= validFrom));
         // A member with a slow clock accepts the IDs that the others accept.
         long clock = partition == null ? commandMillis : Math.max(commandMillis, partition.clock());
@@ -148,6 +150,14 @@ public final class RequestTable {
         return corrections && key.time() <= usableMillis(key.user(), commandMillis)
                 ? null
                 : EtcdError.REQUEST_ID_IN_FUTURE;
+    }
+
+    /** Returns whether results that may still be asked for take half of what the user may keep. */
+    boolean isHalfFull(Key key, long commandMillis, long maxUserBytes) {
+        var partition = partitions.get(key.owner());
+        return partition != null
+                && partition.bytes() > maxUserBytes / 2
+                && partition.oldest() >= commandMillis - RETENTION_MILLIS;
     }
 
     /** Returns the time that a user should give a new ID: that of the command, unless IDs of that time were evicted. */
@@ -167,7 +177,7 @@ public final class RequestTable {
     }
 
     /** Keeps the result for an ID that has passed {@link #check}, and evicts others as needed. */
-    void add(Key key, byte[] result, long commandMillis) {
+    void add(Key key, byte[] result, long commandMillis, long maxUserBytes) {
         var recordKey = key.bytes();
         backend.put(Bucket.REQUESTS, recordKey, result);
         var before = partitions.get(key.owner());
@@ -181,6 +191,7 @@ public final class RequestTable {
                 Math.max(before.clock(), commandMillis)));
         while (partition.bytes() > MAX_PARTITION_BYTES) partition = evict(partition, Long.MAX_VALUE);
 
+        if (maxUserBytes < sizeBytes) limitUser(key.user(), maxUserBytes, recordKey.length + result.length);
         observe(commandMillis);
         boolean hasRoom = sizeBytes <= MAX_BYTES / 2 && features.test(Feature.CLOCK_CORRECTIONS);
         long expiredBefore = settledMillis - (hasRoom ? RETENTION_WITH_ROOM_MILLIS : RETENTION_MILLIS);
@@ -200,6 +211,18 @@ public final class RequestTable {
         settledMillis = Math.min(commandMillis, commandMillis < candidateMillis ? settledMillis : candidateMillis);
         candidateMillis = commandMillis;
         saveState();
+    }
+
+    /** Evicts a user's oldest results. If the limit was lowered, each command evicts only a little more than it has added. */
+    private void limitUser(long user, long maxBytes, int addedBytes) {
+        var own = List.copyOf(partitions
+                .subMap(new Owner(user, 0), new Owner(user, Long.MAX_VALUE))
+                .values());
+        long excess = own.stream().mapToLong(Partition::bytes).sum() - maxBytes;
+        long target = sizeBytes - Math.min(excess, addedBytes + EVICTION_BYTES);
+        for (var partition : own) {
+            while (sizeBytes > target && partition.bytes() > 0) partition = evict(partition, Long.MAX_VALUE);
+        }
     }
 
     private void shrink(Partition partition, long before) {

@@ -37,6 +37,9 @@ final class ResultCodec {
     /** Above this size, only the revision of a response is kept. */
     static final int MAX_BYTES = 64 << 10;
 
+    /** The same for a tenant near its limit, because evicted results take space until the storage engine reclaims them. */
+    static final int REDUCED_MAX_BYTES = 1 << 10;
+
     private static final int MAX_DETAIL_CHARS = 1024;
     /** Twice the depth of a txn, which {@code --max-txn-ops} limits. */
     private static final int RECURSION_LIMIT = 1000;
@@ -62,7 +65,7 @@ final class ResultCodec {
     }
 
     /** @param revision the store's revision after the command */
-    static byte[] encode(Result result, long revision) {
+    static byte[] encode(Result result, long revision, int maxBytes) {
         var response = result.response();
         var deferred = result.deferred();
         int type = RESPONSES.indexOf(response.getDefaultInstanceForType());
@@ -72,7 +75,7 @@ final class ResultCodec {
                         response.toBuilder().clearField(header(response)).build());
                 if (deferred != null) for (var read : deferred.reads()) write(read, out);
             });
-            if (record.length <= MAX_BYTES) return record;
+            if (record.length <= maxBytes) return record;
         }
         return encode(REVISION_ONLY, revision, out -> {});
     }

@@ -11,7 +11,7 @@ import io.actd.persistence.operation.State;
 import io.actd.persistence.state.alarm.AlarmTable;
 import io.actd.persistence.state.kv.Put;
 import io.actd.persistence.state.lease.LeaseTable;
-import io.actd.persistence.state.quota.QuotaTable;
+import io.actd.persistence.state.quota.QuotaCheck;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
@@ -62,7 +62,7 @@ public record Undo(UndoRequest request) implements Command {
         var plan = new UndoPlan(request, state);
         plan.check();
         var usedLeases = new LinkedHashSet<Long>();
-        var quotas = QuotaTable.of(state).newCheck();
+        var quotas = new QuotaCheck(state);
         var response = plan.forEach(change -> {
             var kv = change.getKv();
             if (kv.getLease() != 0) usedLeases.add(kv.getLease());

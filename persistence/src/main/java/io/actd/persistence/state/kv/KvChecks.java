@@ -5,6 +5,7 @@ import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.State;
 import io.actd.persistence.state.lease.LeaseGrant;
 import io.actd.persistence.state.lease.LeaseTable;
+import io.actd.persistence.state.quota.QuotaCheck;
 import io.actd.persistence.state.quota.QuotaTable;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.PutOptions;
@@ -13,6 +14,7 @@ import io.actd.protocol.api.RequestOp;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Checks operations against the state before them, so that they cannot fail once they have started to run (spec TX-8). */
 final class KvChecks {
@@ -38,8 +40,15 @@ final class KvChecks {
             hasIgnoreFlags |= needsPrevious(put);
         }
         if (hasIgnoreFlags) checkDeletedEarlier(ops);
-        var quotas = QuotaTable.of(state);
-        if (hasPuts && !quotas.isEmpty()) quotas.newCheck().check(ops);
+        if (!hasPuts || QuotaTable.of(state).isEmpty()) return;
+        new QuotaCheck(state).check(ops);
+        if (options.getTtlSeconds() > 0)
+            leases.checkQuota(
+                    state.commandQuota(),
+                    ops.stream()
+                            .filter(RequestOp::hasRequestPut)
+                            .map(op -> op.getRequestPut().getKey())
+                            .collect(Collectors.toSet()));
     }
 
     static boolean needsPrevious(PutRequest put) {

@@ -1,11 +1,14 @@
 package io.actd.persistence.state.lease;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.PackedKeyMap;
+import io.actd.persistence.operation.CommandQuota;
 import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.lease.Lease;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +33,7 @@ public final class LeaseTable implements LeaseView {
 
     private final BufferedBackend backend;
     private final ConcurrentMap<Long, LeaseInfo> leases = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, Long> countByTenant = new ConcurrentHashMap<>();
     /** The lease of each key that has one (spec L-9). */
     private final PackedKeyMap leaseByKey = new PackedKeyMap();
     /** The reverse index: a set of lease IDs, each followed by a key. */
@@ -54,7 +59,13 @@ public final class LeaseTable implements LeaseView {
             var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
             table.leases.put(
                     record.getID(),
-                    new LeaseInfo(record.getID(), record.getTTL(), record.getRemainingTTL(), record.getGrantId()));
+                    new LeaseInfo(
+                            record.getID(),
+                            record.getTTL(),
+                            record.getRemainingTTL(),
+                            record.getGrantId(),
+                            record.getTenantId()));
+            table.charge(record.getTenantId(), 1);
         });
         return table;
     }
@@ -108,8 +119,31 @@ public final class LeaseTable implements LeaseView {
         return leases.containsKey(leaseId);
     }
 
-    public void grant(long leaseId, long ttlSeconds, long grantId) {
-        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId));
+    /**
+     * Throws {@link RequestException} unless the user of a command may have another lease.
+     *
+     * @param movedKeys the keys that the new lease gets. If one of the user's implicit leases ends by that, it is only replaced
+     */
+    public void checkQuota(CommandQuota quota, Set<ByteString> movedKeys) {
+        if (!quota.isTenant() || countByTenant.getOrDefault(quota.tenantId(), 0L) < quota.maxLeases()) return;
+        boolean replaces = movedKeys.stream()
+                .map(key -> find(leaseByKey.get(key.toByteArray())))
+                .filter(Objects::nonNull)
+                .distinct()
+                .anyMatch(old -> old.isImplicit()
+                        && old.tenantId() == quota.tenantId()
+                        && Iterables.all(keysOf(old.leaseId()), movedKeys::contains));
+        EtcdError.QUOTA_EXCEEDED.throwIf(
+                !replaces, "user \"" + quota.user() + "\" is limited to " + quota.maxLeases() + " leases");
+    }
+
+    private void charge(long tenantId, long count) {
+        if (tenantId != 0 && countByTenant.merge(tenantId, count, Long::sum) == 0) countByTenant.remove(tenantId);
+    }
+
+    public void grant(long leaseId, long ttlSeconds, long grantId, long tenantId) {
+        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId, tenantId));
+        charge(tenantId, 1);
         changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
     }
 
@@ -125,13 +159,13 @@ public final class LeaseTable implements LeaseView {
     /** Records the remaining TTL of an existing lease, or clears it if it is 0 (spec L-7). */
     void checkpoint(long leaseId, long remainingSeconds) {
         var lease = Objects.requireNonNull(leases.get(leaseId));
-        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId()));
+        store(new LeaseInfo(leaseId, lease.ttlSeconds(), remainingSeconds, lease.grantId(), lease.tenantId()));
         changes.add(new LeaseChange.Checkpointed(leaseId, remainingSeconds));
     }
 
     /** Removes a lease whose keys are already deleted. */
     void remove(long leaseId) {
-        leases.remove(leaseId);
+        charge(Objects.requireNonNull(leases.remove(leaseId)).tenantId(), -1);
         changes.add(new LeaseChange.Revoked(leaseId));
         backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
     }
@@ -181,6 +215,7 @@ public final class LeaseTable implements LeaseView {
                 .setTTL(lease.ttlSeconds())
                 .setRemainingTTL(lease.remainingSeconds())
                 .setGrantId(lease.grantId())
+                .setTenantId(lease.tenantId())
                 .build();
         backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId()), record.toByteArray());
     }

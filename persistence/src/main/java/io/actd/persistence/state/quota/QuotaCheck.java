@@ -5,9 +5,10 @@ import com.google.protobuf.TextFormat;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.LiveSize;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.state.quota.QuotaTable.Counter;
+import io.actd.persistence.operation.State;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.api.QuotaDefaults;
 import io.actd.protocol.api.RequestOp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Judges one write by its net effect on each quota, before it changes the store. A limit rejects a write only if the
- * write increases the figure that it limits, and the result is above the limit.
+ * write increases the figure that it limits, and the result is above the limit. The history has another rule, so that a delete
+ * always succeeds, and so does any put after a compaction: puts fail once the history has reached its limit.
  *
  * <p>Either check a whole request, or report each changed key once with {@link #put} or {@link #delete} and then call
  * {@link #check()}. A check throws {@link RequestException} if the write may not proceed.
@@ -28,28 +30,42 @@ import org.jspecify.annotations.Nullable;
 public final class QuotaCheck {
     private final QuotaTable quotas;
     private final MvccStore store;
-    private final Map<Counter, LiveSize> growth = new LinkedHashMap<>();
+    private final QuotaDefaults defaults;
+    private final Map<PrefixCounter, LiveSize> growth = new LinkedHashMap<>();
 
-    QuotaCheck(QuotaTable quotas, MvccStore store) {
-        this.quotas = quotas;
-        this.store = store;
+    private @Nullable RequestException historyFailure;
+
+    /** Begins the check of one write, which must not have changed the store yet. */
+    public QuotaCheck(State state) {
+        this.quotas = QuotaTable.of(state);
+        this.store = state.store();
+        this.defaults = state.commandQuota().defaults();
     }
 
     /** The key will have a value of this length. */
     public void put(ByteString key, long valueBytes) {
-        change(key, LiveSize.ofKey(key.size() + valueBytes));
+        var counter = quotas.innermost(key);
+        checkHistory(counter);
+        change(counter, key, LiveSize.ofKey(key.size() + valueBytes));
+    }
+
+    private void checkHistory(@Nullable PrefixCounter counter) {
+        if (counter == null || historyFailure != null) return;
+        long limit = counter.historyLimitBytes(defaults);
+        if (limit > 0 && counter.history.bytes() >= limit)
+            historyFailure = exceeded(counter.prefix, count(limit, "byte") + " of history, which a compaction frees");
     }
 
     /** The key will not exist. */
     public void delete(ByteString key) {
-        change(key, LiveSize.ZERO);
+        change(quotas.innermost(key), key, LiveSize.ZERO);
     }
 
-    private void change(ByteString key, LiveSize after) {
-        var counter = quotas.innermost(key);
-        if (counter == null) return;
+    private void change(@Nullable PrefixCounter innermost, ByteString key, LiveSize after) {
+        if (innermost == null) return;
         var change = after.minus(store.liveSize(key));
-        for (; counter != null; counter = counter.parent) growth.merge(counter, change, LiveSize::plus);
+        for (var counter = innermost; counter != null; counter = counter.parent)
+            growth.merge(counter, change, LiveSize::plus);
     }
 
     private @Nullable RequestException failure() {
@@ -58,11 +74,11 @@ public final class QuotaCheck {
             var used = entry.getKey().used;
             var change = entry.getValue();
             if (exceeds(used.keys(), change.keys(), quota.getMaxKeys()))
-                return exceeded(quota.getPrefix(), quota.getMaxKeys(), "key");
+                return exceeded(quota.getPrefix(), count(quota.getMaxKeys(), "key"));
             if (exceeds(used.bytes(), change.bytes(), quota.getMaxBytes()))
-                return exceeded(quota.getPrefix(), quota.getMaxBytes(), "byte");
+                return exceeded(quota.getPrefix(), count(quota.getMaxBytes(), "byte"));
         }
-        return null;
+        return historyFailure;
     }
 
     private static boolean exceeds(long used, long change, long limit) {
@@ -70,11 +86,13 @@ public final class QuotaCheck {
     }
 
     /** Does not tell the usage, because the caller may lack the permission to read it. */
-    private static RequestException exceeded(ByteString prefix, long limit, String unit) {
+    private static RequestException exceeded(ByteString prefix, String limit) {
         return new RequestException(
-                EtcdError.QUOTA_EXCEEDED,
-                "prefix \"" + TextFormat.escapeBytes(prefix) + "\" is limited to " + limit + " " + unit
-                        + (limit == 1 ? "" : "s"));
+                EtcdError.QUOTA_EXCEEDED, "prefix \"" + TextFormat.escapeBytes(prefix) + "\" is limited to " + limit);
+    }
+
+    private static String count(long number, String unit) {
+        return number + " " + unit + (number == 1 ? "" : "s");
     }
 
     /** Rejects the changes that were reported, if they exceed a quota. */
@@ -119,7 +137,12 @@ public final class QuotaCheck {
                         op.getRequestDeleteRange().getRangeEnd());
                 deletes.add(range);
                 var keys = puts.tailMap(range.key()).keySet().iterator();
-                while (keys.hasNext() && range.contains(keys.next())) keys.remove();
+                while (keys.hasNext()) {
+                    var key = keys.next();
+                    if (!range.contains(key)) break;
+                    checkHistory(quotas.innermost(key)); // the put is stored nevertheless
+                    keys.remove();
+                }
             }
         }
     }

@@ -5,11 +5,12 @@ import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
+import io.actd.persistence.state.auth.AuthState;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaListResponse;
 
-/** Lists the quotas of the prefixes that the caller may read, with their usage. */
+/** Lists the quotas of the prefixes that the caller may read, with their usage, and those of the caller's roles. */
 public record QuotaList(QuotaListRequest request) implements Query {
 
     @Override
@@ -34,8 +35,14 @@ public record QuotaList(QuotaListRequest request) implements Query {
     @Override
     public Result read(State state, Permissions caller) {
         var response = QuotaListResponse.newBuilder().setHeader(state.header());
-        for (var usage : QuotaTable.of(state).list()) {
+        var table = QuotaTable.of(state);
+        for (var usage : table.list(table.defaults())) {
             if (caller.mayRead(KeyRange.ofPrefix(usage.getQuota().getPrefix()))) response.addQuotas(usage);
+        }
+        var user = AuthState.of(state).user(caller.identity().user());
+        for (var quota : table.roles()) {
+            if (caller.isRoot() || (user != null && user.getRolesList().contains(quota.getRole())))
+                response.addRoleQuotas(quota);
         }
         return Result.of(response);
     }

@@ -1,4 +1,4 @@
-/** Usage reports, and the quotas of prefixes. */
+/** Usage reports, and the quotas of prefixes and roles. */
 @NullMarked
 package io.actd.persistence.state.quota;
 

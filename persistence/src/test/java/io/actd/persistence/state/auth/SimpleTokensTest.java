@@ -17,4 +17,13 @@ class SimpleTokensTest {
         assertNull(tokens.use("token0", Duration.ofHours(1)));
         assertEquals("ann", tokens.use("token99", Duration.ofHours(1)));
     }
+
+    @Test
+    void userWithManyLogins_evictsOnlyItsOwnTokens() {
+        var tokens = new SimpleTokens(Clock.system(), 2_000);
+        tokens.add("oldest", ByteString.copyFromUtf8("bob"));
+        for (int i = 0; i < 100; i++) tokens.add("token" + i, ByteString.copyFromUtf8("ann"));
+
+        assertEquals("bob", tokens.use("oldest", Duration.ofHours(1)));
+    }
 }

@@ -29,6 +29,7 @@ class RequestTableTest {
     private static final byte[] LARGE = new byte[60_000];
 
     private static final long HOUR = 60 * MINUTE;
+    private static final long NO_LIMIT = Long.MAX_VALUE;
 
     private final Set<Feature> features = EnumSet.allOf(Feature.class);
     private final RequestTable table = RequestTable.load(newBackend(), features::contains);
@@ -40,17 +41,17 @@ class RequestTableTest {
     /** Adds an ID that was created at the time of its command. */
     private Key add(long user, long time, byte[] result) {
         var key = new Key(user, time, 0);
-        assertNull(table.check(key, time));
-        table.add(key, result, time);
+        assertNull(table.check(key, time, NO_LIMIT));
+        table.add(key, result, time, NO_LIMIT);
         return key;
     }
 
     @Test
     void idTooOldOrAhead_isRejected() {
-        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(new Key(1, NOW - 11 * MINUTE, 0), NOW));
-        assertEquals(EtcdError.REQUEST_ID_IN_FUTURE, table.check(new Key(1, NOW + 2 * MINUTE, 0), NOW));
-        assertNull(table.check(new Key(1, NOW - 9 * MINUTE, 0), NOW));
-        assertNull(table.check(new Key(1, NOW + MINUTE / 2, 0), NOW));
+        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(new Key(1, NOW - 11 * MINUTE, 0), NOW, NO_LIMIT));
+        assertEquals(EtcdError.REQUEST_ID_IN_FUTURE, table.check(new Key(1, NOW + 2 * MINUTE, 0), NOW, NO_LIMIT));
+        assertNull(table.check(new Key(1, NOW - 9 * MINUTE, 0), NOW, NO_LIMIT));
+        assertNull(table.check(new Key(1, NOW + MINUTE / 2, 0), NOW, NO_LIMIT));
     }
 
     @ParameterizedTest
@@ -62,7 +63,7 @@ class RequestTableTest {
         assertNotNull(table.get(key));
         for (int minute = minutes + 1; minute <= minutes + 4; minute++) add(2, NOW + minute * MINUTE, SMALL);
         assertNull(table.get(key));
-        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, NOW));
+        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, NOW, NO_LIMIT));
     }
 
     @Test
@@ -72,8 +73,8 @@ class RequestTableTest {
         for (int i = 1; i < 200; i++) add(1, NOW + i, LARGE);
         assertTrue(table.sizeBytes() < RequestTable.MAX_PARTITION_BYTES + LARGE.length);
         assertNull(table.get(flooded));
-        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(flooded, NOW + 200));
-        assertEquals(EtcdError.REQUEST_ID_IN_FUTURE, table.check(new Key(1, NOW + 5_000, 0), NOW + 200));
+        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(flooded, NOW + 200, NO_LIMIT));
+        assertEquals(EtcdError.REQUEST_ID_IN_FUTURE, table.check(new Key(1, NOW + 5_000, 0), NOW + 200, NO_LIMIT));
 
         for (int i = 200; i < 1400; i++) add(1 + i % 6, NOW + i, LARGE);
         assertTrue(table.sizeBytes() <= RequestTable.MAX_BYTES);
@@ -97,7 +98,7 @@ class RequestTableTest {
     void onlyClockIsAYearAheadAndThenCorrected_acceptsIdsAgain() {
         add(1, NOW, SMALL);
         for (int minute = 0; minute < 200; minute++) add(1, NOW + YEAR + minute * MINUTE, SMALL);
-        assertNull(table.check(new Key(1, NOW + 200 * MINUTE, 0), NOW + 200 * MINUTE));
+        assertNull(table.check(new Key(1, NOW + 200 * MINUTE, 0), NOW + 200 * MINUTE, NO_LIMIT));
     }
 
     @Test
@@ -110,19 +111,19 @@ class RequestTableTest {
         for (int i = 0; i < 5_000; i++) {
             now += random.nextInt(200) == 0 ? random.nextLong(-YEAR / 100, YEAR / 100) : random.nextInt(20_000);
             var key = new Key(random.nextInt(8), now + random.nextLong(-11 * MINUTE, 2 * MINUTE), i);
-            var error = table.check(key, now);
-            assertEquals(error, restarted.check(key, now));
+            var error = table.check(key, now, NO_LIMIT);
+            assertEquals(error, restarted.check(key, now, NO_LIMIT));
             if (error != null) continue;
             var result = random.nextBoolean() ? SMALL : LARGE;
-            table.add(key, result, now);
-            restarted.add(key, result, now);
+            table.add(key, result, now, NO_LIMIT);
+            restarted.add(key, result, now, NO_LIMIT);
             added.add(key);
             assertEquals(table.sizeBytes(), restarted.sizeBytes());
             if (random.nextInt(20) == 0) restarted = RequestTable.load(backend, features::contains);
         }
         var evicted = added.stream().filter(key -> table.get(key) == null).toList();
         assertTrue(evicted.size() > 1000, "evicted " + evicted.size());
-        for (var key : evicted) assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time()));
+        for (var key : evicted) assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time(), NO_LIMIT));
     }
 
     @ParameterizedTest
@@ -142,17 +143,17 @@ class RequestTableTest {
         var added = new ArrayList<Key>();
         long now = NOW;
         for (; now < NOW + 3 * HOUR; now += 10_000) added.add(add(1, now + 2 * HOUR, LARGE));
-        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(new Key(1, now, 1), now));
+        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(new Key(1, now, 1), now, NO_LIMIT));
 
         int rejections = 0;
         for (long usable = 0; now < NOW + 5 * HOUR + MINUTE; now += 10_000) {
-            if (table.check(new Key(1, Math.max(now, usable), now), now) != null) {
+            if (table.check(new Key(1, Math.max(now, usable), now), now, NO_LIMIT) != null) {
                 usable = table.usableMillis(1, now);
                 rejections++;
             }
             var key = new Key(1, Math.max(now, usable), now);
-            assertNull(table.check(key, now));
-            table.add(key, LARGE, now);
+            assertNull(table.check(key, now, NO_LIMIT));
+            table.add(key, LARGE, now, NO_LIMIT);
             assertNotNull(table.get(key));
             added.add(key);
         }
@@ -163,7 +164,25 @@ class RequestTableTest {
 
     private void assertFoundOrRejected(List<Key> added) {
         for (var key : added) {
-            if (table.get(key) == null) assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time()));
+            if (table.get(key) == null)
+                assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time(), NO_LIMIT));
         }
+    }
+
+    @Test
+    void tenantBeyondItsLimit_losesItsOwnOldestResultsOfAnyHour() {
+        var other = add(2, NOW, LARGE);
+        var keys = new ArrayList<Key>();
+        for (long now = NOW; now < NOW + 3 * HOUR; now += 10 * MINUTE) {
+            keys.add(new Key(1, now, 0));
+            assertNull(table.check(keys.getLast(), now, 200_000));
+            table.add(keys.getLast(), LARGE, now, 200_000);
+        }
+
+        assertEquals(
+                keys.subList(15, 18),
+                keys.stream().filter(key -> table.get(key) != null).toList());
+        assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(keys.getFirst(), NOW, 200_000));
+        assertNotNull(table.get(other));
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,10 @@ public final class AppliedStateChecker {
     record State(long term, long revision, long compactedRevision, int tablesHash) {
         static State of(StateMachine stateMachine) {
             var store = stateMachine.store();
-            var quotas =
-                    stateMachine.quotas().stream().map(Message::toByteString).toList();
+            var quotas = Stream.<Message>concat(
+                            stateMachine.quotas().list(null).stream(), stateMachine.quotas().roles().stream())
+                    .map(Message::toByteString)
+                    .toList();
             int tablesHash = Objects.hash(
                     stateMachine.leases().all(), stateMachine.members().all(), stateMachine.membership(), quotas);
             return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);

@@ -3,41 +3,78 @@ package io.actd.simulation.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.auth.UserAddOptions;
+import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.RoleQuota;
 import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.RpcRequest;
+import java.util.ArrayDeque;
+import java.util.Queue;
 
 /**
- * Sets a quota, and then puts and deletes more keys than it allows. Only this client creates these keys, so every member
- * must always count at most the limit under the prefix.
+ * Sets a quota, and then puts and deletes more keys, and more often, than it allows. Only this client creates these keys,
+ * so every member must always count at most the limits under the prefix. While authentication is enabled, it also grants
+ * more leases than the quota of its user's role allows.
  */
 public final class QuotaClient extends Client {
     private static final long PAUSE_NANOS = 300_000_000L;
     private static final ByteString PREFIX = ByteString.copyFromUtf8("quota/");
     private static final int MAX_KEYS = 2;
+    private static final int MAX_HISTORY_BYTES = 250;
+    /** The last put and the deletion of all keys may exceed the limit. */
+    private static final int MAX_EXCESS_BYTES = 100 * (1 + 2 * MAX_KEYS);
 
-    private boolean limited;
+    private static final int MAX_LEASES = 2;
+    private static final String TENANT = "tenant";
+
+    private final Queue<Message.Builder> setupRequests = new ArrayDeque<>();
     private int values;
 
     /** Creates a client that sends nothing until it is started. */
     public QuotaClient(Context context) {
         super(context, PAUSE_NANOS);
+        setupRequests.add(QuotaSetRequest.newBuilder()
+                .setQuota(Quota.newBuilder()
+                        .setPrefix(PREFIX)
+                        .setMaxKeys(MAX_KEYS)
+                        .setMaxHistoryBytes(MAX_HISTORY_BYTES)));
+        setupRequests.add(AuthRoleAddRequest.newBuilder().setName(TENANT));
+        setupRequests.add(AuthUserAddRequest.newBuilder()
+                .setName(TENANT)
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true)));
+        setupRequests.add(AuthUserGrantRoleRequest.newBuilder().setUser(TENANT).setRole(TENANT));
+        setupRequests.add(QuotaSetRequest.newBuilder()
+                .setRoleQuota(RoleQuota.newBuilder().setRole(TENANT).setMaxLeases(MAX_LEASES)));
     }
 
     @Override
     void runRound() {
-        send(limited ? write() : quota(), call -> {
-            limited |= call.succeeded();
-            checkKeys(call.host());
+        if (!setupRequests.isEmpty()) {
+            sendSetup();
+            return;
+        }
+        var grant = LeaseGrantRequest.newBuilder().setTTL(5).build();
+        send(random.nextInt(4) == 0 ? RpcRequest.of(grant).as(TENANT) : RpcRequest.of(write()), call -> {
+            checkLimits(call.host());
             start();
         });
     }
 
-    private static Message quota() {
-        var request = QuotaSetRequest.newBuilder();
-        request.getQuotaBuilder().setPrefix(PREFIX).setMaxKeys(MAX_KEYS);
-        return request.build();
+    private void sendSetup() {
+        send(setupRequests.element().build(), call -> {
+            var result = call.result();
+            if (call.succeeded() || result.is(EtcdError.USER_EXISTS) || result.is(EtcdError.ROLE_EXISTS))
+                setupRequests.remove();
+            start();
+        });
     }
 
     private Message write() {
@@ -50,10 +87,23 @@ public final class QuotaClient extends Client {
                 .build();
     }
 
-    private void checkKeys(Host host) {
+    private void checkLimits(Host host) {
         var api = host.api();
         if (api == null) return;
-        long keys = api.state().store().count(KeyRange.ofPrefix(PREFIX));
-        if (keys > MAX_KEYS) report("QUOTA " + host.name() + " has " + keys + " keys, the limit is " + MAX_KEYS);
+        var state = api.state();
+        check(host, "keys", state.store().count(KeyRange.ofPrefix(PREFIX)), MAX_KEYS);
+        check(
+                host,
+                "leases",
+                state.leases().all().stream()
+                        .filter(lease -> lease.tenantId() != 0)
+                        .count(),
+                MAX_LEASES);
+        for (var usage : state.quotas().list(null))
+            check(host, "bytes of history", usage.getHistoryBytes(), MAX_HISTORY_BYTES + MAX_EXCESS_BYTES);
+    }
+
+    private void check(Host host, String unit, long used, long limit) {
+        if (used > limit) report("QUOTA " + host.name() + " has " + used + " " + unit + ", the limit is " + limit);
     }
 }
