@@ -15,6 +15,7 @@ import io.actd.grpc.plain.PlainApi;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.grpc.transport.RequestClassifier;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -32,6 +33,7 @@ public final class ApiServer {
 
     private final Materializer materializer;
     private final ClientLimits limits;
+    private final RequestClassifier classifier;
     private final RequestProcessor processor;
     private final GrpcHandler grpcHandler;
     private final HttpEndpoints httpEndpoints;
@@ -52,6 +54,7 @@ public final class ApiServer {
         this.processor = processor;
         this.materializer = SystemMaterializer.get(system).materializer();
         this.limits = new ClientLimits(config.connections().maxPerAddress(), processor.limits());
+        this.classifier = new RequestClassifier(processor, Gateway.routes());
         var timeout = system.settings().config().getDuration("actd.api.request-receive-timeout");
         this.grpcHandler = new GrpcHandler(processor, materializer, serving, timeout);
         var gateway = config.features().contains(ApiFeature.JSON_GATEWAY)
@@ -75,7 +78,7 @@ public final class ApiServer {
      * @throws IOException if the address cannot be bound
      */
     public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
-        return new ClientPort(endpoint, handler(traffic), system, config, processor.memory(), limits);
+        return new ClientPort(endpoint, handler(traffic), classifier, system, config, processor.memory(), limits);
     }
 
     /** Creates the request processor of a member that has opened its store, with its audit log and password hashing. */

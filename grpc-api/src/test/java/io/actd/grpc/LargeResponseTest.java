@@ -4,6 +4,7 @@ import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
@@ -44,7 +45,15 @@ class LargeResponseTest {
 
     @BeforeEach
     void fill(@TempDir Path dir) throws Exception {
-        server = TestServer.start(dir);
+        server = TestServer.start(
+                dir,
+                TestApiConfig.defaults("3.6.0"),
+                ApiMetrics.NONE,
+                2L << 30,
+                api -> api,
+                null,
+                "actd.scheduler.memory-timeout = 1 ms",
+                MemoryBudgets.ofHeap(128 << 20));
         calls = new TestCalls(server);
         for (int i = 0; i < KEYS; i++) {
             calls.put(PutRequest.newBuilder()
@@ -143,8 +152,8 @@ class LargeResponseTest {
     void callBudgetExhausted_rejectsRequestsButServesStatus() {
         exhaust(MemoryBudgets.Budget.CALLS, 10_000);
         assertEquals(0, calls.get("short").getCount());
-        assertEquals(TOO_MANY_REQUESTS, TestServer.errorOf(() -> calls.get("long".repeat(10_000))));
-        server.member().memory().of(MemoryBudgets.Budget.CALLS).acquire(10_000);
+        assertEquals(TOO_MANY_REQUESTS, TestServer.errorOf(() -> calls.get("long".repeat(30_000))));
+        server.member().memory().of(MemoryBudgets.Budget.CALLS).acquire(1 << 30);
         var request = StatusRequest.getDefaultInstance();
         var status = TestServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
         assertEquals(

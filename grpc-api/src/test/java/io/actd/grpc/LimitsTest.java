@@ -12,6 +12,7 @@ import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.operation.Operation;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -51,6 +52,7 @@ class LimitsTest {
     @TempDir
     private Path dir;
 
+    private long heapBytes = 1 << 30;
     private Duration pingTimeout = Duration.ofMinutes(1);
 
     private final Map<Limit, Integer> exceeded = new ConcurrentHashMap<>();
@@ -70,7 +72,15 @@ class LimitsTest {
         var config = new TestApiConfig();
         config.connections =
                 new ConnectionLimits(streams, connections, new KeepAlive(Duration.ofMillis(100), pingTimeout));
-        return TestServer.start(dir, config.build("3.7.1"), metrics, 2L << 30, api -> api, null, settings);
+        return TestServer.start(
+                dir,
+                config.build("3.7.1"),
+                metrics,
+                2L << 30,
+                api -> api,
+                null,
+                settings,
+                MemoryBudgets.ofHeap(heapBytes));
     }
 
     /** A bare HTTP/2 connection. */
@@ -252,6 +262,7 @@ class LimitsTest {
 
     @Test
     void incompleteRequestsOfOneConnection_doNotStarveOthers() throws Exception {
+        heapBytes = 128 << 20;
         try (var server = start(0, "");
                 var socket = connect(server)) {
             var requests = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
@@ -305,6 +316,7 @@ class LimitsTest {
 
     @Test
     void idleStreamsOfOneConnection_doNotStarveOthers() throws Exception {
+        heapBytes = 128 << 20;
         try (var server = start(0, "");
                 var socket = connect(server)) {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
@@ -321,7 +333,8 @@ class LimitsTest {
     /** Unread responses wait in memory up to a limit, and other clients are still served. */
     @Test
     void unreadLargeResponses_areBounded() throws Exception {
-        try (var server = start(0, "")) {
+        heapBytes = 256 << 20;
+        try (var server = start(0, "actd.scheduler.memory-timeout = 1 ms")) {
             var calls = new TestCalls(server);
             var large = PutRequest.newBuilder()
                     .setKey(bytes("large"))
@@ -358,6 +371,7 @@ class LimitsTest {
 
     @Test
     void unreadSmallResponses_areBounded() throws Exception {
+        heapBytes = 128 << 20;
         try (var server = start(0, "")) {
             var calls = new TestCalls(server);
             int length = 30_000;
@@ -365,10 +379,9 @@ class LimitsTest {
             var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
-                for (int i = 0; i < memory.limitBytes() / length + 20; i++)
-                    sendRequest(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
-                next(socket, RST_STREAM);
-                assertTrue(exceeded.containsKey(Limit.MEMORY));
+                for (int i = 0; i < 1000; i++) sendRequest(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
+                await("the rest waits", () -> server.processor().scheduler().waiting(Operation.Priority.NORMAL) > 300);
+                assertTrue(memory.usedBytes() <= memory.limitBytes());
                 assertEquals(length, calls.range(get).getKvs(0).getValue().size());
             }
             await("the memory is freed", () -> memory.usedBytes() == 0);

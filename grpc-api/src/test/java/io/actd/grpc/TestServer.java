@@ -130,7 +130,7 @@ public final class TestServer implements AutoCloseable {
         return start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, null, "", memory);
     }
 
-    private static TestServer start(
+    static TestServer start(
             Path dir,
             ApiConfig config,
             ApiMetrics metrics,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.request.CallBudget;
+import io.actd.actors.request.StreamOperation;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
@@ -289,13 +289,14 @@ class WaitingCallersTest {
     }
 
     @Test
-    void largeWaiters_areLimitedPerConnectionAndInTotal() throws Exception {
+    void largeWaiters_areLimitedPerConnectionAndClient() throws Exception {
         for (int lease = 1; lease <= 9; lease++) lease(lease);
         campaign(1).next();
         var channels = List.of(server.newChannel(), server.newChannel());
+        openCalls.acquire(200_000); // so that no threshold is a multiple of a waiter
         long lease = 1;
         for (var channel : channels) {
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < (channel == channels.getFirst() ? 4 : 1); i++) {
                 long before = openCalls.usedBytes();
                 campaign(channel, ++lease, MEGABYTE);
                 TestServer.await("it waits", () -> openCalls.usedBytes() > before);
@@ -305,6 +306,7 @@ class WaitingCallersTest {
         }
         assertEquals(TOO_MANY, campaign(server.channel(), 9, MEGABYTE).status());
         channels.forEach(channel -> channel.shutdownNow());
+        openCalls.release(200_000);
         TestServer.await("all is free", () -> openCalls.usedBytes() == 0 && keys() == 1);
     }
 
@@ -313,7 +315,7 @@ class WaitingCallersTest {
         lease(1);
         campaign(server.channel(), 1, MEGABYTE).next();
         var observers = new ArrayList<ReceivedResponses<LeaderRequest, LeaderResponse>>();
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 4; i++) {
             observers.add(observe(server.channel()));
             assertEquals(MEGABYTE, observers.getLast().next().getKv().getValue());
         }
@@ -325,14 +327,14 @@ class WaitingCallersTest {
     @Test
     void budgetIsFull_aFreeLockAndOneKeepAliveStreamAreStillServed() throws Exception {
         lease(1);
-        openCalls.acquire(openCalls.limitBytes());
+        openCalls.acquire(2 * openCalls.limitBytes());
         lock(1, CallOptions.DEFAULT).next();
         assertEquals(600, keepAlive(1).next().getTTL());
         assertEquals(TOO_MANY, keepAlive(1).status());
-        openCalls.release(openCalls.limitBytes());
+        openCalls.release(2 * openCalls.limitBytes());
         var second = keepAlive(1);
         second.next();
-        assertEquals(CallBudget.STREAM_BYTES, openCalls.usedBytes());
+        assertEquals(StreamOperation.STREAM_BYTES, openCalls.usedBytes());
         second.cancel();
         TestServer.await("memory is free", () -> openCalls.usedBytes() == 0);
     }

@@ -92,7 +92,7 @@ class WatchLimitsTest {
     @Test
     void connectionAtItsLimit_onlyItsWatchesAreRejected() throws Exception {
         var otherConnection = server.newChannel();
-        try (var tight = leaveFree(watchers, watchers.limitBytes() / 8 + (1 << 20))) {
+        try (var tight = leaveFree(watchers, 1 << 20)) {
             var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             var requests = watch(server.channel(), responses);
             int limitedBefore = LIMITED.get();
@@ -137,13 +137,15 @@ class WatchLimitsTest {
 
     @Test
     void noMemory_newStreamAndObserverFail() throws Exception {
-        try (var full = leaveFree(watchers, 0)) {
+        try (var full = leaveFree(watchers, -watchers.limitBytes())) {
             var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             watch(server.channel(), responses).onNext(create("a"));
             assertEquals("RESOURCE_EXHAUSTED " + EtcdError.TOO_MANY_WATCHES.text(), responses.status());
         }
-        try (var enoughForAStream = leaveFree(watchers, 40_000)) {
-            var request = LeaderRequest.newBuilder().setName(bytes(LONG_KEY)).build();
+        try (var onlyTheReserve = leaveFree(watchers, 0)) {
+            var request = LeaderRequest.newBuilder()
+                    .setName(bytes(LONG_KEY.repeat(30)))
+                    .build();
             var observer = StreamCallsTest.serverStream(
                     server.channel(), "v3electionpb.Election/Observe", request, LeaderResponse.getDefaultInstance());
             assertEquals("UNKNOWN " + EtcdError.TOO_MANY_WATCHES.text(), observer.status());

@@ -22,6 +22,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.RequestId;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,6 +55,7 @@ public final class Call implements Requester {
     private final RequestProcessor processor;
     private final Caller caller;
     private final CallTimes times;
+    private final MemoryBudgets memory;
 
     // Each is set by one step, and read by later ones.
     RequestMetrics.@Nullable Trace trace;
@@ -73,7 +75,15 @@ public final class Call implements Requester {
         this.root = root == null ? this : root;
         this.outcome = root == null ? new CompletableFuture<>() : root.outcome;
         this.times = root == null ? new CallTimes() : root.times;
+        this.memory = root != null ? root.memory : clientMemory();
         this.requestMemory = memory(Budget.CALLS).reserve();
+    }
+
+    /** If the transport has found the user, the token is not validated again for this. */
+    private MemoryBudgets clientMemory() {
+        var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
+        var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
+        return view.forClient(owner, policy.priority().isPrivileged());
     }
 
     /** Returns the client and its metadata. */
@@ -142,7 +152,14 @@ public final class Call implements Requester {
 
     /** Returns the caller's share of a memory budget. */
     public MemoryBudgets.Share memory(Budget budget) {
-        return caller.memory(budget, member().memory());
+        return memory.of(budget);
+    }
+
+    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
+    public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
+        var limits = processor.limits();
+        Object address = Objects.requireNonNullElse(caller.origin().address(), "");
+        return memory(budget).reserve(deniedBytes -> limits.onExceeded(limit, address));
     }
 
     /** Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions. */
@@ -251,7 +268,7 @@ public final class Call implements Requester {
     }
 
     /**
-     * Declares that the call may wait indefinitely, and has reserved its memory in a {@link CallBudget}. From now on it fails if
+     * Declares that the call may wait indefinitely, and has reserved its memory with {@link #reserve}. From now on it fails if
      * its client goes away, or for the same reasons as an endless stream; {@code onFailure} then runs.
      */
     public void markBlocking(Runnable onFailure) {

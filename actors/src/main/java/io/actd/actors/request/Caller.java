@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +52,20 @@ public record Caller(
      * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
      * @param closed completes when the response has been sent or the client has certainly gone
      * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
+     * @param admittedBytes the memory for calls that the transport has just found free for this request. The call takes it once,
+     *     even if another one has been faster
      */
     public record Lifetime(
-            CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {}
+            CompletableFuture<Done> cancelled,
+            CompletableFuture<Done> closed,
+            CompletableFuture<Done> released,
+            AtomicLong admittedBytes) {
+        /** Creates the lifetime of a request for which no memory is promised. */
+        public Lifetime(
+                CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {
+            this(cancelled, closed, released, new AtomicLong());
+        }
+    }
 
     /** What identifies the user. */
     public sealed interface Credentials {
@@ -75,8 +87,8 @@ public record Caller(
     }
 
     /** Returns a key that is equal for calls on the same connection. The address is not enough, because a Unix socket has none. */
-    Object connection() {
-        return origin.memory != null ? origin.memory : Objects.requireNonNullElse(origin.address, "");
+    public Object connection() {
+        return origin.memory != null ? origin.memory.connection() : Objects.requireNonNullElse(origin.address, "");
     }
 
     /** Returns the share of the budget that this call is charged to: its connection's, or else the member's. */

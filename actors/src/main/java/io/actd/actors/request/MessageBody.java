@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
 /** A response that is in memory. */
 final class MessageBody implements ResponseBody {
     /** Responses up to this size go straight to their connection, which accounts for them if they have to wait. */
-    private static final int UNCOUNTED_BYTES = 32 << 10;
+    static final int UNCOUNTED_BYTES = 32 << 10;
 
     private final Message message;
     private final MemoryBudgets.@Nullable Reservation memory;
     private @Nullable Runnable release;
 
-    /** @param memory empty; null for a message of a stream */
+    /** @param memory empty, or reserved for an estimate of the size; null for a message of a stream */
     MessageBody(Message message, MemoryBudgets.@Nullable Reservation memory) {
         this.message = message;
         this.memory = memory;
+        if (memory != null && memory.bytes() > 0) release = new Release(memory::close);
     }
 
     @Override
@@ -60,9 +61,10 @@ final class MessageBody implements ResponseBody {
 
     @Override
     public void resize(int encodedBytes) {
-        if (memory == null || encodedBytes <= UNCOUNTED_BYTES) return;
-        memory.tryResize(0); // an unused budget admits a response of any size
-        EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryResize(encodedBytes));
+        if (memory == null) return;
+        if (memory.bytes() > 0) memory.resize(encodedBytes);
+        else if (encodedBytes <= UNCOUNTED_BYTES) return;
+        else EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryResize(encodedBytes));
         if (release == null) release = new Release(memory::close);
     }
 

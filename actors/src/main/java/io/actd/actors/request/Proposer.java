@@ -13,7 +13,6 @@ import io.actd.persistence.operation.Operation.Priority;
 import io.actd.persistence.operation.Operation.Work;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.range.DeferredResponse;
-import io.actd.persistence.range.ResponseReader;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.deduplication.RequestFingerprint;
@@ -251,28 +250,24 @@ final class Proposer {
         public Runnable prepare(DeferredResponse deferred) {
             leaveLog(true);
             var cached = deferred.readIfCached();
-            if (cached != null) return () -> response.complete(call.body(cached));
-            var reads = call.executor(Work.of(deferred));
-            try {
-                if (deferred.isSmall()) {
-                    // It needs no reservation, so that the unread responses of other clients cannot make it fail.
-                    var reader = deferred.open(MemoryBudgets.unlimited());
-                    return () -> response.completeAsync(() -> readAll(reader), reads);
-                }
-                var reader = deferred.open(call.memory(Budget.REPLIES));
-                return () -> response.completeAsync(() -> StoredBody.of(reader, call), reads);
-            } catch (RequestException noMemory) {
-                return () ->
-                        response.completeExceptionally(call.responseErrors().apply(noMemory));
+            if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize()))
+                return () -> response.complete(call.body(cached));
+            var work = Work.of(deferred);
+            var memory = new ReplyMemory(call);
+            Supplier<CompletableFuture<ResponseBody>> read;
+            if (deferred.isSmall()) {
+                var reader = deferred.open(MemoryBudgets.unlimited().reserve()); // the message outlives the reader
+                read = () -> memory.run(work, () -> memory.read(deferred.estimatedBytes(), reader::readAll))
+                        .whenComplete((body, failure) -> reader.close());
+            } else {
+                var reader = deferred.open(memory.reservation());
+                read = () -> memory.stream(reader, work);
             }
-        }
-
-        private ResponseBody readAll(ResponseReader reader) {
-            try (reader) {
-                return call.body(reader.readAll());
-            } catch (RuntimeException e) {
-                throw call.responseErrors().apply(e);
-            }
+            return () -> Stages.on(call.executor(work), read)
+                    .handle((body, failure) -> failure == null
+                            ? response.complete(body)
+                            : response.completeExceptionally(
+                                    call.responseErrors().apply(failure)));
         }
     }
 }

@@ -213,7 +213,7 @@ public final class RequestProcessor {
     }
 
     private Source<ResponseBody, NotUsed> open(Call call) {
-        if (!reserveRequest(call)) return Source.failed(new RpcException(EtcdError.TOO_MANY_REQUESTS));
+        if (!reserveRequest(call)) return Source.failed(RpcException.noMemory());
         var stream = (StreamOperation) call.operation;
         var opened = process(call, () -> CompletableFuture.completedFuture(stream.open(call)))
                 .handle((responses, failure) -> {
@@ -281,13 +281,18 @@ public final class RequestProcessor {
     private static boolean reserveRequest(Call call) {
         var request = call.operation.request();
         int operations = request instanceof TxnRequest txn ? Txn.operations(txn) : 0;
-        return call.requestMemory.tryResize(CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES)
-                || call.policy.priority() == Priority.STATUS;
+        long bytes = CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES;
+        if (call.requestMemory.tryResize(bytes)) return true;
+        var lifetime = call.caller().origin().lifetime();
+        if (lifetime == null || bytes > lifetime.admittedBytes().getAndSet(0))
+            return call.policy.priority() == Priority.STATUS;
+        call.requestMemory.resize(bytes);
+        return true;
     }
 
     /** Processes a unary call. It holds memory for the request until there is a response, and then for that. */
     private <T> CompletableFuture<T> respond(Call call, CompletableFuture<?> start, Function<ResponseBody, T> encoder) {
-        if (!call.outcome.isDone() && !reserveRequest(call)) call.fail(EtcdError.TOO_MANY_REQUESTS);
+        if (!call.outcome.isDone() && !reserveRequest(call)) call.fail(RpcException.noMemory());
         if (call.outcome.isDone()) return CompletableFuture.failedFuture(call.outcome.exceptionNow());
         var response = new CompletableFuture<T>();
         call.outcome.handle((message, failure) -> failure != null && response.completeExceptionally(failure));

@@ -34,6 +34,11 @@ public final class RpcException extends RuntimeException {
         this(GrpcStatus.of(error));
     }
 
+    /** Returns the error for a request that was not executed, because there is no memory even to queue it. */
+    public static RpcException noMemory() {
+        return new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(Duration.ofMillis(500));
+    }
+
     /** Maps a failure to the status that the client receives. Unexpected failures are logged. */
     public static RpcException of(Throwable failure) {
         return switch (failure) {

@@ -25,24 +25,19 @@ record StoredBody(
         Executor reads,
         Function<Throwable, RpcException> errors)
         implements ResponseBody {
-    /** Takes ownership of the reader, measures its response, and reserves the memory for its chunks. Blocking I/O. */
+    /** Measures the response, reserves the memory for its chunks, and then takes ownership of the reader. Blocking I/O. */
     static ResponseBody of(ResponseReader reader, Call call) {
-        try {
-            long size = reader.prepare();
-            if (size > Integer.MAX_VALUE) {
-                var text = "grpc: trying to send message larger than max (" + size + " vs. " + Integer.MAX_VALUE + ")";
-                throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
-            }
-            return new StoredBody(
-                    reader,
-                    (int) size,
-                    new Release(reader::close),
-                    call.executor(Operation.Work.CHUNK),
-                    call.responseErrors());
-        } catch (RuntimeException e) {
-            reader.close();
-            throw call.responseErrors().apply(e);
+        long size = reader.prepare();
+        if (size > Integer.MAX_VALUE) {
+            var text = "grpc: trying to send message larger than max (" + size + " vs. " + Integer.MAX_VALUE + ")";
+            throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
         }
+        return new StoredBody(
+                reader,
+                (int) size,
+                new Release(reader::close),
+                call.executor(Operation.Work.CHUNK),
+                call.responseErrors());
     }
 
     @Override

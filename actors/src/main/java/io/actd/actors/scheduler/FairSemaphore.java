@@ -107,7 +107,7 @@ final class FairSemaphore {
         return (long) ((nowNanos - first.sinceNanos) * Math.min(2, (double) ahead.size() / first.position));
     }
 
-    private static OverloadException overload(long waitNanos) {
+    static OverloadException overload(long waitNanos) {
         return new OverloadException(Duration.ofNanos(Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS)));
     }
 

@@ -1,6 +1,7 @@
 package io.actd.actors.scheduler;
 
 import io.actd.actors.api.ReadApi;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.operation.Operation;
 import java.util.EnumMap;
 import java.util.Map;
@@ -17,7 +18,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  */
 public final class Scheduler {
     private final LogAdmission log;
-    private final Map<Operation.Work, ReadPool> pools = new EnumMap<>(Operation.Work.class);
+    private final MemoryQueue replies;
+    private final Map<Operation.Work, FairPool> pools = new EnumMap<>(Operation.Work.class);
 
     /** Creates the scheduler from the settings in {@code actd.scheduler}. */
     public Scheduler(ActorSystem<?> system, ReadApi member) {
@@ -27,10 +29,15 @@ public final class Scheduler {
         var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
         var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
         log = new LogAdmission(member, system.dispatchers().lookup(clientDispatcher()), clock);
-        pools.put(Operation.Work.READ, new ReadPool(2 * cpus, records, clock));
-        pools.put(Operation.Work.CHUNK, new ReadPool(cpus, lists, clock));
-        pools.put(Operation.Work.PAGE, new ReadPool(Math.max(1, cpus / 2), member.blockingExecutor(), clock));
-        pools.put(Operation.Work.SCAN, new ReadPool(1, member.blockingExecutor(), clock));
+        replies = new MemoryQueue(
+                member.memory().of(MemoryBudgets.Budget.REPLIES),
+                system.settings().config(),
+                system.dispatchers().lookup(clientDispatcher()),
+                clock);
+        pools.put(Operation.Work.READ, new FairPool(2 * cpus, records, clock));
+        pools.put(Operation.Work.CHUNK, new FairPool(cpus, lists, clock));
+        pools.put(Operation.Work.PAGE, new FairPool(Math.max(1, cpus / 2), member.blockingExecutor(), clock));
+        pools.put(Operation.Work.SCAN, new FairPool(1, member.blockingExecutor(), clock));
     }
 
     /** Returns the dispatcher for the non-blocking work of clients, which must not delay Raft. */
@@ -40,6 +47,11 @@ public final class Scheduler {
 
     public LogAdmission log() {
         return log;
+    }
+
+    /** Returns the calls that wait for the memory of their responses. */
+    public MemoryQueue replies() {
+        return replies;
     }
 
     /** Runs work other than a lookup in its turn. The future fails with {@link OverloadException} if that does not come in time. */
@@ -64,12 +76,13 @@ public final class Scheduler {
     /** Returns how many tasks of a class wait for their turn. */
     public int waiting(Operation.Priority priority) {
         return log.waiting(priority)
+                + replies.waiting(priority)
                 + pools.values().stream()
                         .mapToInt(pool -> pool.threads.waiting(priority))
                         .sum();
     }
 
-    private ReadPool pool(Operation.Work work) {
+    private FairPool pool(Operation.Work work) {
         return Objects.requireNonNull(pools.get(work), "a lookup needs no pool");
     }
 }

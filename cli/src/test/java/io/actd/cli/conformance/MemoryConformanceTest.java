@@ -243,8 +243,10 @@ class MemoryConformanceTest {
     }
 
     private void awaitResponses(List<Exchange> calls) {
-        Polling.await("all responses begin", Exchange.TIMEOUT, POLL_INTERVAL, () -> Optional.of(calls)
-                .filter(all -> all.stream().allMatch(Exchange::hasResponded)));
+        // The others wait for the memory of the stalled ones.
+        Polling.await("responses begin", Exchange.TIMEOUT, POLL_INTERVAL, () -> Optional.of(calls)
+                .filter(all -> all.stream().anyMatch(Exchange::hasResponded)));
+        awaitSteady(calls);
         Polling.await(
                 "stalled responses are accounted for", Exchange.TIMEOUT, POLL_INTERVAL, () -> Optional.of(heldBytes())
                         .filter(held -> held.values().stream().anyMatch(bytes -> bytes >= Fixture.LARGE_BYTES)));

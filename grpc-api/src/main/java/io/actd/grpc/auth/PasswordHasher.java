@@ -1,35 +1,31 @@
 package io.actd.grpc.auth;
 
 import io.actd.actors.request.Passwords;
-import io.actd.actors.request.RpcException;
-import io.actd.protocol.EtcdError;
+import io.actd.actors.scheduler.FairPool;
+import io.actd.actors.scheduler.Requester;
+import io.actd.persistence.environment.Clock;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
  * Hashes passwords with bcrypt. One hash takes tens of milliseconds of CPU time, so hashing has a small thread pool of
- * its own: a flood of logins delays only logins, and is rejected when the queue is full.
+ * its own, at which the clients take turns.
  */
 public final class PasswordHasher implements Passwords {
-
-    private static final int QUEUE_CAPACITY = 128;
 
     private static final int SALT_BYTES = 16;
     private static final int TOKEN_LETTERS = 16;
 
     private final SecureRandom random = new SecureRandom();
     private final int cost;
-    private final ThreadPoolExecutor executor;
+    private final FairPool pool;
 
     /**
      * @param cost the bcrypt work factor, 4 to 31
@@ -37,33 +33,26 @@ public final class PasswordHasher implements Passwords {
     public PasswordHasher(int cost) {
         this.cost = cost;
         int threadCount = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
-        this.executor = new ThreadPoolExecutor(
-                threadCount, threadCount, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_CAPACITY), task -> {
+        var executor = new ThreadPoolExecutor(
+                threadCount, threadCount, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                     var thread = new Thread(task, "actd-passwords");
                     thread.setDaemon(true);
                     return thread;
                 });
         executor.allowCoreThreadTimeOut(true);
-    }
-
-    private <T> CompletionStage<T> run(Supplier<T> task) {
-        try {
-            return CompletableFuture.supplyAsync(task, executor);
-        } catch (RejectedExecutionException full) {
-            return CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS));
-        }
+        this.pool = new FairPool(threadCount, executor, Clock.system());
     }
 
     @Override
-    public CompletionStage<String> hash(String password) {
+    public CompletionStage<String> hash(String password, Requester requester) {
         var salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
-        return run(() -> Bcrypt.hash(password.getBytes(StandardCharsets.UTF_8), salt, cost));
+        return pool.submit(requester, () -> Bcrypt.hash(password.getBytes(StandardCharsets.UTF_8), salt, cost));
     }
 
     @Override
-    public CompletionStage<Boolean> matches(String password, String hash) {
-        return run(() -> Bcrypt.matches(password.getBytes(StandardCharsets.UTF_8), hash));
+    public CompletionStage<Boolean> matches(String password, String hash, Requester requester) {
+        return pool.submit(requester, () -> Bcrypt.matches(password.getBytes(StandardCharsets.UTF_8), hash));
     }
 
     @Override

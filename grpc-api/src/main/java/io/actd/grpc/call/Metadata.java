@@ -102,9 +102,9 @@ public final class Metadata {
     }
 
     /**
-     * Parses up to eight digits and a unit, such as {@code 5S} or {@code 250m}; otherwise returns {@link #MALFORMED}.
+     * Parses up to eight digits and a unit, such as {@code 5S} or {@code 250m}; otherwise returns -1.
      */
-    static long parseTimeoutNanos(String timeout) {
+    public static long parseTimeoutNanos(String timeout) {
         int digits = timeout.length() - 1;
         if (digits < 1 || digits > 8) return MALFORMED;
         long amount = 0;

@@ -111,8 +111,9 @@ public final class Gateway {
         if (body.isStreamed()) return Exchanges.owning(body, JsonResponses.ok(body.chunks(JsonLines.INSTANCE)));
         var json = JsonWriter.message(body.message());
         // A response with trailers is chunked, and its connection would not take over its memory.
-        return Exchanges.owning(
-                body, JsonResponses.ok(json, headers.trailers() && json.length <= ResponseBody.CHUNK_BYTES));
+        boolean trailers = headers.trailers() && json.length <= ResponseBody.CHUNK_BYTES;
+        if (trailers) body.close();
+        return Exchanges.owning(body, JsonResponses.ok(json, trailers));
     }
 
     /** Unlike a gRPC client, an HTTP client does not enforce the deadline that it sends. */

@@ -38,6 +38,7 @@ public record BodyReader(
                     var bytes = collector.buffer.bytes();
                     collector.buffer.clear();
                     if (failure instanceof TimeoutException) throw new RpcException(EtcdError.DEADLINE_EXCEEDED);
+                    if (failure instanceof RpcException known) throw known;
                     if (failure != null) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
                     if (collector.length > maxBytes) throw new RpcException(tooLarge);
                     if (collector.rejected) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);

@@ -27,7 +27,10 @@ import org.apache.pekko.util.ByteString;
 record Calls(RequestProcessor processor, Materializer materializer) {
     /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
     <Q extends Message, R> CompletionStage<R> unary(RpcMethod<Q> method, Q request, Caller caller, Class<R> type) {
-        return processor.serve(method, request, caller, body -> type.cast(body.message()));
+        return processor.serve(method, request, caller, body -> {
+            body.close();
+            return type.cast(body.message());
+        });
     }
 
     /** Calls a streaming method with one request. Throws {@link RpcException} if the call is not admitted. */

@@ -38,10 +38,14 @@ public final class FrameValidator {
         return ByteString.fromArrayUnsafe(withPrefix(plain.length, plain));
     }
 
+    /** Returns the length of the message, which a complete prefix declares. */
+    public static long declaredLength(ByteString frame) {
+        return Integer.toUnsignedLong(Ints.fromBytes(frame.apply(1), frame.apply(2), frame.apply(3), frame.apply(4)));
+    }
+
     /** Returns the length that the prefix declares, checked against the limit before the message is awaited. */
     static long checkedLength(ByteString frame, int maxBytes) {
-        long length =
-                Integer.toUnsignedLong(Ints.fromBytes(frame.apply(1), frame.apply(2), frame.apply(3), frame.apply(4)));
+        long length = declaredLength(frame);
         if (length > maxBytes) {
             throw new RpcException(new GrpcStatus(
                     GrpcStatus.RESOURCE_EXHAUSTED,

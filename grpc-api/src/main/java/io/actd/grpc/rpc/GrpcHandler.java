@@ -249,7 +249,11 @@ public final class GrpcHandler {
         return request.entity()
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                .mapError(Throwable.class, e -> new RpcException(GrpcStatus.CONTEXT_CANCELED))
+                .mapError(
+                        Throwable.class,
+                        e -> e instanceof RpcException || e instanceof TimeoutException
+                                ? e
+                                : new RpcException(GrpcStatus.CONTEXT_CANCELED))
                 .via(new FrameSplitter(
                         encoding,
                         maxBytes,

@@ -54,6 +54,8 @@ final class Marshalling implements ResponseFormat {
     @SuppressWarnings("deprecation") // the type that pekko-grpc 1.1 asks for
     static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS = system -> Marshalling::trailers;
 
+    private static final int MAX_COPIED_BYTES = 16 << 10;
+
     private final Materializer materializer;
     private final GrpcProtocolReader reader;
     private final GrpcProtocolWriter writer;
@@ -98,6 +100,9 @@ final class Marshalling implements ResponseFormat {
 
     /** @param frame uncompressed, and checked by {@link FrameValidator} */
     <Q extends Message> Q unmarshal(ByteString frame, Parser<Q> parser) {
+        // pekko-grpc passes a slice on, whose array can only be had as a copy.
+        if (frame.length() > MAX_COPIED_BYTES)
+            return new RequestSerializer<>(parser).parse(frame.toArrayUnsafe(), FrameValidator.PREFIX_BYTES);
         // Unlike the Java API, the Scala API unmarshals a strict entity at once.
         var entity = (HttpEntity) HttpEntities.create(GrpcResponses.GRPC, frame);
         return org.apache.pekko.grpc.scaladsl.GrpcMarshalling.unmarshal(
@@ -180,12 +185,17 @@ final class Marshalling implements ResponseFormat {
         /** Copies every field, so that a single key does not keep the memory of a whole request. */
         @Override
         public Q deserialize(ByteString data) {
-            var bytes = data.toArrayUnsafe();
+            return parse(data.toArrayUnsafe(), 0);
+        }
+
+        Q parse(byte[] bytes, int offset) {
+            int length = bytes.length - offset;
             try {
-                if (NestedMessageCounter.mayExceed(bytes.length))
+                if (NestedMessageCounter.mayExceed(length))
                     NestedMessageCounter.check(
-                            parser.parseFrom(new byte[0]).getDescriptorForType(), CodedInputStream.newInstance(bytes));
-                var in = CodedInputStream.newInstance(bytes);
+                            parser.parseFrom(new byte[0]).getDescriptorForType(),
+                            CodedInputStream.newInstance(bytes, offset, length));
+                var in = CodedInputStream.newInstance(bytes, offset, length);
                 in.setRecursionLimit(RECURSION_LIMIT);
                 var message = parser.parseFrom(in);
                 in.checkLastTagWas(0);

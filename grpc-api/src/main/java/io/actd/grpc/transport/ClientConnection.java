@@ -1,8 +1,10 @@
 package io.actd.grpc.transport;
 
 import io.actd.actors.request.Limit;
+import io.actd.actors.scheduler.Client;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.operation.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -13,6 +15,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +25,7 @@ import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,10 +42,22 @@ final class ClientConnection extends ChannelDuplexHandler {
      */
     private static final int FRAMES_PER_TURN = 64;
 
+    /** Nothing is read while this many requests wait for their turn on the event loop. */
+    private static final int MAX_AWAITING_TURN = 256;
+
+    /** Reading resumes if no request has got memory for this long, because that may depend on a frame which is still unread. */
+    private static final Duration MAX_STALL = Duration.ofSeconds(2);
+
+    private static final int MAX_CACHED_TOKEN_CHARS = 2048;
+
+    /** The client that sends requests with this token, and its view of the memory. */
+    record Sender(@Nullable String token, boolean privileged, Client client, MemoryBudgets memory) {}
+
+    final LoopQueues queues;
     final ClientPort port;
     final Channel channel;
 
-    /** For metadata, request bytes that the handler has not read, and response bytes that the client has not read. */
+    /** For bytes that belong to no request. They are charged to the address. */
     final MemoryBudgets.Share memory;
 
     private final SocketAddress client;
@@ -50,6 +67,18 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never closes the connection. */
     int uncountedBytes = 32 << 10;
+
+    private final MemoryBudgets addressMemory;
+
+    /** That of the last request. Most connections have only one. */
+    private @Nullable Sender sender;
+
+    private int awaitingTurn;
+    private int awaitingMemory;
+    private long dequeued;
+    private boolean pausedForMemory;
+    private boolean stalled;
+    private boolean stallCheckScheduled;
 
     private HttpRequest template;
     private long undecodedBytes;
@@ -62,7 +91,9 @@ final class ClientConnection extends ChannelDuplexHandler {
         this.port = port;
         this.channel = channel;
         this.client = channel.remoteAddress() instanceof InetSocketAddress remote ? remote : port.endpoint.address();
-        var all = port.memory.forConnection();
+        this.queues = port.queues(channel.eventLoop());
+        var all = port.memory.forConnection().forClient(addressOf(channel), false);
+        this.addressMemory = all;
         this.memory = all.of(MemoryBudgets.Budget.CONNECTIONS);
         this.undecoded = memory.reserve();
         var request = HttpRequest.create().addAttribute(Exchanges.MEMORY, all);
@@ -74,6 +105,53 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** A request with the attributes of this connection. Unlike headers, a client cannot forge them. */
     HttpRequest template() {
         return template;
+    }
+
+    static Client addressOf(Channel channel) {
+        return Client.at(channel.remoteAddress() instanceof InetSocketAddress remote ? remote : null);
+    }
+
+    Sender sender(@Nullable String token, Operation.Priority priority) {
+        var last = sender;
+        boolean privileged = priority.isPrivileged();
+        if (last != null && last.privileged == privileged && Objects.equals(last.token, token)) return last;
+        var who = port.classifier.client(template, token);
+        var found = new Sender(token, privileged, who, addressMemory.forClient(who, privileged));
+        // An unknown token may be of any length, and may become valid.
+        if (token == null || (who.kind() == Client.Kind.USER && token.length() <= MAX_CACHED_TOKEN_CHARS))
+            sender = found;
+        return found;
+    }
+
+    void addAwaitingTurn(int change) {
+        awaitingTurn += change;
+        updateReading();
+    }
+
+    /**
+     * Stops reading if further requests could soon not be queued any more. Unsent responses need the client's WINDOW_UPDATE frames, so a
+     * connection that has any reads on.
+     */
+    void addAwaitingMemory(int change, Sender of) {
+        awaitingMemory += change;
+        if (change < 0) dequeued++;
+        if (awaitingMemory == 0) stalled = false;
+        pausedForMemory = awaitingMemory > 0
+                && !stalled
+                && port.isMemoryScarce()
+                && !of.memory.of(MemoryBudgets.Budget.CONNECTIONS).isNearlyUnused()
+                && of.memory.of(MemoryBudgets.Budget.REPLIES).usedBytes() == 0;
+        updateReading();
+        if (!pausedForMemory || stallCheckScheduled || !channel.isOpen()) return;
+        stallCheckScheduled = true;
+        long before = dequeued;
+        schedule(
+                () -> {
+                    stallCheckScheduled = false;
+                    stalled = dequeued == before;
+                    addAwaitingMemory(0, of);
+                },
+                MAX_STALL);
     }
 
     void onHandshake(SSLSession session) {
@@ -142,9 +220,9 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     /** Acquires memory for an optimization, which gets at most a quarter of the limit for all connections. Thread-safe. */
-    boolean tryAcquireSpare(int bytes) {
+    boolean tryAcquireSpare(MemoryBudgets.Share share, int bytes) {
         var all = port.memory.of(MemoryBudgets.Budget.CONNECTIONS);
-        return all.usedBytes() + bytes <= all.limitBytes() / 4 && memory.tryAcquire(bytes);
+        return all.usedBytes() + bytes <= all.limitBytes() / 4 && share.tryAcquire(bytes);
     }
 
     /** Backpressure for protocols without flow control. */
@@ -154,7 +232,11 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     private void updateReading() {
-        channel.config().setAutoRead(!paused && channel.bytesBeforeWritable() < MAX_UNSENT_BYTES);
+        channel.config()
+                .setAutoRead(!paused
+                        && !pausedForMemory
+                        && awaitingTurn < MAX_AWAITING_TURN
+                        && channel.bytesBeforeWritable() < MAX_UNSENT_BYTES);
     }
 
     /** Flushes after the tasks that are already queued, so a batch of responses needs one system call. */
@@ -169,8 +251,12 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** Runs the task on the event loop; any thread may call this. False if the port has closed. */
     boolean execute(Runnable task) {
+        return execute(channel.eventLoop(), task);
+    }
+
+    static boolean execute(Executor loop, Runnable task) {
         try {
-            channel.eventLoop().execute(task);
+            loop.execute(task);
             return true;
         } catch (RejectedExecutionException closed) {
             return false;
@@ -192,6 +278,10 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** Closes the socket without waiting for unsent bytes. */
     void abort() {
+        abort(channel);
+    }
+
+    static void abort(Channel channel) {
         var first = channel.pipeline().firstContext();
         if (first != null) first.close();
     }

@@ -1,18 +1,21 @@
 package io.actd.grpc.transport;
 
+import io.actd.actors.request.Limit;
+import io.actd.actors.scheduler.FairPool;
+import io.actd.actors.scheduler.Scheduler;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.limit.ClientLimits;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -20,6 +23,7 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -30,8 +34,12 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +62,9 @@ public final class ClientPort {
 
     private static final int READS_PER_TURN = 64;
 
+    /** Setting up a connection takes as long as many requests. */
+    private static final int ACCEPTS_PER_TURN = 4;
+
     /** How long a connection without requests stays open during a shutdown, for bytes that are on their way. */
     static final Duration LINGER = Duration.ofMillis(100);
 
@@ -69,9 +80,19 @@ public final class ClientPort {
     final ClientLimits limits;
     final Materializer materializer;
 
-    /** A connection has at most one task in its queue. */
-    final ExecutorService handshakes =
+    final RequestClassifier classifier;
+
+    /** Runs the handler for large requests, which take long to decode. */
+    final Executor decoder;
+
+    private final ExecutorService handshakeThreads =
             Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("actd-tls-handshake", true));
+
+    /** A connection has at most one task in its queue. */
+    final FairPool handshakes = new FairPool(THREADS, handshakeThreads, Clock.system());
+
+    private final ConnectionLimit connectionLimit;
+    private final Map<EventExecutor, LoopQueues> queues = new HashMap<>();
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("actd-client-io", true), NioIoHandler.newFactory());
@@ -91,6 +112,7 @@ public final class ClientPort {
     public ClientPort(
             ListenEndpoint endpoint,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+            RequestClassifier classifier,
             ActorSystem<?> system,
             ApiConfig config,
             MemoryBudgets memory,
@@ -98,7 +120,21 @@ public final class ClientPort {
             throws IOException {
         this.endpoint = endpoint;
         this.handler = handler;
-        this.settings = new PortSettings(system.settings().config(), config.connections());
+        this.settings = new PortSettings(
+                system.settings().config(),
+                config.connections(),
+                memory.of(MemoryBudgets.Budget.CONNECTIONS).limitBytes());
+        this.classifier = classifier;
+        this.decoder = system.dispatchers().lookup(Scheduler.clientDispatcher());
+        this.connectionLimit = new ConnectionLimit(settings.maxConnections);
+        for (var loop : loops)
+            queues.put(
+                    loop,
+                    new LoopQueues(
+                            loop,
+                            memory,
+                            this::isMemoryScarce,
+                            system.settings().config()));
         this.memory = memory;
         this.limits = limits;
         this.materializer = SystemMaterializer.get(system).materializer();
@@ -122,7 +158,9 @@ public final class ClientPort {
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES).maxMessagesPerRead(READS_PER_TURN))
-                .handler(new ConnectionLimit())
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -160,6 +198,13 @@ public final class ClientPort {
             }
             channel.closeFuture().addListener(done -> limits.removeConnection(client));
         }
+        var excess = connectionLimit.add(ClientConnection.addressOf(channel), channel);
+        if (excess != null) {
+            limits.onExceeded(
+                    Limit.CONNECTIONS, ClientConnection.addressOf(excess).id());
+            ClientConnection.abort(excess);
+            if (excess == channel) return;
+        }
         connections.add(channel);
         if (draining.get()) { // accepted just before the listener closed
             channel.close();
@@ -173,23 +218,14 @@ public final class ClientPort {
                         new ProtocolDetector(connection));
     }
 
-    /** Stops accepting while the port has its maximum of connections. Further clients wait in the backlog. */
-    private final class ConnectionLimit extends ChannelInboundHandlerAdapter {
-        private int open;
+    LoopQueues queues(EventExecutor loop) {
+        return Objects.requireNonNull(queues.get(loop));
+    }
 
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object accepted) {
-            add(context, 1);
-            ((Channel) accepted).closeFuture().addListener(done -> {
-                if (!loops.isShuttingDown()) context.executor().execute(() -> add(context, -1));
-            });
-            context.fireChannelRead(accepted);
-        }
-
-        private void add(ChannelHandlerContext context, int change) {
-            open += change;
-            context.channel().config().setAutoRead(open < settings.maxConnections);
-        }
+    /** Whether connections with waiting requests should slow down their clients. */
+    boolean isMemoryScarce() {
+        var all = memory.of(MemoryBudgets.Budget.CONNECTIONS);
+        return all.usedBytes() > all.limitBytes() / 2;
     }
 
     /** The TCP port; if port 0 was requested, the one that the system chose. */
@@ -224,7 +260,7 @@ public final class ClientPort {
 
     /** An event loop closes its channels when it shuts down. */
     private CompletableFuture<Done> close() {
-        handshakes.shutdownNow();
+        handshakeThreads.shutdownNow();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         return closed;
     }

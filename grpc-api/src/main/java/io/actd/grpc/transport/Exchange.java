@@ -1,11 +1,11 @@
 package io.actd.grpc.transport;
 
 import io.actd.actors.request.Caller;
-import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.Limit;
+import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
-import io.actd.protocol.EtcdError;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -56,6 +56,9 @@ abstract class Exchange {
     /** How much of a streamed response may wait for the socket while its source continues. */
     private static final int MAX_WRITE_AHEAD_BYTES = 320 << 10;
 
+    /** Larger requests are not decoded on the event loop. */
+    private static final int MAX_DECODED_ON_LOOP_BYTES = 64 << 10;
+
     private static final CompletionStage<Void> CONTINUE = CompletableFuture.completedFuture(null);
 
     final ClientConnection connection;
@@ -68,7 +71,10 @@ abstract class Exchange {
     private final AtomicInteger writeAheadBytes = new AtomicInteger();
 
     /** Null once the handler has the request. */
-    private @Nullable RequestHead head;
+    private @Nullable Admission admission;
+
+    /** For metadata, request bytes that the handler has not read, and response bytes that the client has not read. */
+    private MemoryBudgets.Share memory;
 
     private boolean headersOnly;
     /** Whether the handler has yet to respond. */
@@ -92,6 +98,7 @@ abstract class Exchange {
 
     Exchange(ClientConnection connection) {
         this.connection = connection;
+        this.memory = connection.memory;
         this.body = new RequestBody(this, connection);
     }
 
@@ -111,8 +118,19 @@ abstract class Exchange {
     /** Notifies the client that the exchange has failed, and closes it. */
     abstract void reset();
 
-    /** The handler has completed its response. The exchange may be closed already. */
-    void onHandled() {}
+    /** Changes the number of requests on which the handler works. The exchange may be closed already. */
+    void addUnhandled(int change) {}
+
+    /** Changes the number of requests whose clients should send nothing, because their bodies have no memory yet. */
+    void addWaitingBodies(int change) {}
+
+    /** The client may send this many bytes at once, and then as many as are consumed. */
+    void allow(int bytes) {}
+
+    /** A request with the protocol and the attributes of this one. */
+    HttpRequest template() {
+        return connection.template();
+    }
 
     final boolean isResponded() {
         return responded;
@@ -126,60 +144,111 @@ abstract class Exchange {
         return lifetime.closed().isDone();
     }
 
-    /** Whether the request waits for {@link #dispatch}. */
+    /** Whether the request has yet to reach the handler. */
     final boolean isNew() {
-        return head != null;
+        return admission != null;
+    }
+
+    final boolean isUnary() {
+        return admission != null && admission.isUnary();
     }
 
     /** False if there is no memory for the metadata. */
     final boolean open(RequestHead request) {
-        if (!tryTake(request.sizeBytes())) return false;
-        head = request;
-        headBytes = request.sizeBytes();
+        var opened = new Admission(this, request);
+        memory = opened.sender.memory().of(MemoryBudgets.Budget.CONNECTIONS);
+        if (!tryHold(request.sizeBytes())) return false;
+        admission = opened;
+        body.chargeTo(memory);
         headersOnly = request.isHead();
         return true;
     }
 
-    /** Passes the request to the handler, unless it has it already. Returns whether {@link #onHandled} will be called. */
-    final boolean dispatch(HttpRequest template) {
-        var request = head;
-        if (request == null) return false;
-        head = null;
-        if (!body.isComplete() && !tryReserveStreamMemory()) {
+    /** Passes the request to the handler as soon as it is admitted. May be repeated. */
+    final void dispatch() {
+        if (admission != null) admission.advance();
+    }
+
+    /** Ends the admission. The handler finds the failure in the body, and responds in its own format. */
+    final void fail(Throwable cause) {
+        body.fail(cause);
+        handle(0);
+    }
+
+    /** @param admittedBytes see {@link Caller.Lifetime} */
+    final void handle(long admittedBytes) {
+        var admitted = admission;
+        if (admitted == null) return;
+        endAdmission();
+        if (!body.isComplete()) allow(0);
+        if ((!body.isComplete() || body.isDiscarding()) && !tryReserveStreamMemory()) {
             body.discard();
-            respond(GrpcResponses.failed(GrpcStatus.of(EtcdError.TOO_MANY_REQUESTS))
-                    .withStatus(request.isGrpc() ? 200 : 429));
-            return false;
+            var status = RpcException.noMemory().status();
+            var response = GrpcResponses.failed(status);
+            respond(admitted.head.isGrpc() ? response : Exchanges.withRetryHint(response.withStatus(429), status));
+            return;
         }
+        var budgets = admitted.sender.memory();
+        var template = template().addAttribute(Exchanges.LIFETIME, lifetime);
+        if (memory != connection.memory) template = template.addAttribute(Exchanges.MEMORY, budgets);
         try {
-            var response = connection
-                    .port
-                    .handler
-                    .apply(request.toRequest(template.addAttribute(Exchanges.LIFETIME, lifetime), body::entity))
-                    .toCompletableFuture();
+            boolean large = admittedBytes > 0 && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;
+            var request = admitted.head.toRequest(template, body::entity);
+            var response = large ? callOffLoop(request, admittedBytes, budgets) : call(request, admittedBytes);
             if (response.isDone()) {
                 respond(response.join());
-                return false;
+            } else {
+                pending = true;
+                addUnhandled(1);
+                response.thenAccept(this::respondLater);
             }
-            pending = true;
-            response.thenAccept(this::respondLater);
-            return true;
         } catch (RequestHead.RejectedException e) {
             reject(e);
-            return false;
         }
     }
 
+    private CompletableFuture<HttpResponse> call(HttpRequest request, long admittedBytes) {
+        lifetime.admittedBytes().setRelease(admittedBytes);
+        var response = connection.port.handler.apply(request).toCompletableFuture();
+        lifetime.admittedBytes().setRelease(0);
+        return response;
+    }
+
+    /** Holds the memory of the call until that has reserved its own. */
+    private CompletableFuture<HttpResponse> callOffLoop(
+            HttpRequest request, long admittedBytes, MemoryBudgets budgets) {
+        var held = budgets.of(MemoryBudgets.Budget.CALLS).reserve();
+        held.resize(admittedBytes);
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            try (held) {
+                                return call(request, admittedBytes);
+                            }
+                        },
+                        connection.port.decoder)
+                .thenCompose(response -> response);
+    }
+
+    private void endAdmission() {
+        var ended = admission;
+        admission = null;
+        if (ended != null) ended.close();
+    }
+
+    /** Charges bytes until the exchange closes. False if there is no memory. */
+    final boolean tryHold(int bytes) {
+        if (!tryTake(bytes)) return false;
+        headBytes += bytes;
+        return true;
+    }
+
     final boolean tryReserveStreamMemory() {
-        if (!streaming && tryTake(STREAM_BYTES)) {
-            streaming = true;
-            headBytes += STREAM_BYTES;
-        }
+        streaming = streaming || tryHold(STREAM_BYTES);
         return streaming;
     }
 
     final void reject(RequestHead.RejectedException reason) {
-        head = null;
+        endAdmission();
         connection.reportExceeded(Limit.METADATA);
         body.discard();
         respond(reason.response);
@@ -188,7 +257,7 @@ abstract class Exchange {
     private void respondLater(HttpResponse response) {
         boolean open = connection.execute(() -> {
             pending = false;
-            onHandled();
+            addUnhandled(-1);
             respond(response);
         });
         if (!open) discard(response);
@@ -256,12 +325,12 @@ abstract class Exchange {
         int length = bytes.length();
         if (length == 0) return CONTINUE;
         var buffer = wrap(bytes); // now, so that the bytes do not wait on the heap and survive collections
-        if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(length))
+        if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(memory, length))
             return writeLater(() -> countIfStalled(writeData(buffer), length), buffer::release);
         writeAheadBytes.addAndGet(length);
         writeLater(() -> writeData(buffer), buffer::release).thenRun(() -> {
             writeAheadBytes.addAndGet(-length);
-            connection.memory.release(length);
+            memory.release(length);
         });
         return CONTINUE;
     }
@@ -320,7 +389,7 @@ abstract class Exchange {
     /** Counts the bytes until they are written. Without memory for them, the exchange fails unless the socket takes them now. */
     private void count(ChannelFuture written, int bytes) {
         if (isClosed() || written.isDone()) return;
-        if (!connection.memory.tryAcquire(bytes)) {
+        if (!memory.tryAcquire(bytes)) {
             connection.channel.flush();
             if (isClosed() || written.isDone()) return;
             if (!tryTake(bytes)) {
@@ -338,12 +407,12 @@ abstract class Exchange {
     }
 
     private void freeChunk() {
-        connection.memory.release(chunkBytes);
+        memory.release(chunkBytes);
         chunkBytes = 0;
     }
 
     private boolean tryTake(int bytes) {
-        if (connection.memory.tryAcquire(bytes)) return true;
+        if (memory.tryAcquire(bytes)) return true;
         connection.reportExceeded(Limit.MEMORY);
         return false;
     }
@@ -359,11 +428,11 @@ abstract class Exchange {
     /** Frees all memory, and cancels whatever still works on the request. May be repeated. */
     final void close() {
         if (!lifetime.closed().complete(Done.getInstance())) return;
-        head = null;
+        endAdmission();
         body.discard();
         releaseResponse();
         freeChunk();
-        connection.memory.release(headBytes);
+        memory.release(headBytes);
         if (stream != null) stream.shutdown();
         abandon();
     }

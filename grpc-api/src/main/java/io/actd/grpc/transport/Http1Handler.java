@@ -123,8 +123,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     }
 
     private void updateReading() {
-        connection.pauseReading(
-                !queued.isEmpty() || (current != null && current.body.unreadBytes() >= MAX_UNREAD_BYTES));
+        connection.pauseReading(!queued.isEmpty()
+                || (current != null
+                        && (current.awaitsMemory
+                                || (!current.body.isComplete() && current.body.unreadBytes() >= MAX_UNREAD_BYTES))));
     }
 
     private void begin(ChannelHandlerContext context, HttpRequest request) {
@@ -192,6 +194,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         /** The end of the request cannot be found. */
         private boolean malformed;
 
+        private boolean awaitsMemory;
+
         RequestExchange(ChannelHandlerContext context, HttpRequest request) {
             super(Http1Handler.this.connection);
             this.context = context;
@@ -218,15 +222,28 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             } else if (body.isComplete()) {
                 dispatch();
                 closeIfDone();
+            } else if (isUnary() && HttpUtil.isContentLengthSet(request)) {
+                dispatch(); // before more is read without memory
             }
         }
 
-        void dispatch() {
-            if (!isNew()) return;
+        @Override
+        void addWaitingBodies(int change) {
+            awaitsMemory = change > 0;
+            updateReading();
+        }
+
+        @Override
+        void allow(int bytes) {
+            updateReading();
+        }
+
+        @Override
+        org.apache.pekko.http.javadsl.model.HttpRequest template() {
             var template = connection.template();
             if (WebSocketHandler.isUpgrade(request))
                 template = template.addAttribute(AttributeKeys.webSocketUpgrade, WebSocketHandler.upgrade(request));
-            dispatch(template);
+            return template;
         }
 
         @Override

@@ -7,6 +7,8 @@ import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
 import io.actd.actors.request.Limit;
+import io.actd.actors.request.RpcException;
+import io.actd.grpc.rpc.FrameValidator;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -65,11 +67,13 @@ final class Http2Handler extends Http2ConnectionHandler {
             HttpHeaderNames.CONTENT_TYPE,
             AsciiString.cached("application/grpc"));
 
-    /** How far a client may send ahead of the handler's reading. */
-    private static final int STREAM_WINDOW_BYTES = 256 << 10;
+    /** How far a client may send ahead of the handler's reading, beyond the initial window. */
+    private static final int STREAM_WINDOW_BYTES = 192 << 10;
 
-    /** Refilled as bytes arrive, so a stalled request never blocks the others. */
-    private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
+    /** The initial window while many requests wait for memory. It suffices for their lengths, and for small requests. */
+    private static final int NARROW_WINDOW_BYTES = 1 << 10;
+
+    private static final int MANY_WAITING_BODIES = 32;
 
     /** Requests that the client has reset and the handler still works on, beyond the limit for open streams. */
     private static final int MAX_CANCELLED = 1000;
@@ -91,6 +95,9 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** Incomplete requests of the current read. They are dispatched after it, because a complete request needs no stream. */
     private final Queue<StreamExchange> incomplete = new ArrayDeque<>();
 
+    private int waitingBodies;
+    private boolean narrow;
+    private boolean settingsAcknowledged;
     private int unhandled;
     private int settingsFrames;
     private int idleFrames;
@@ -117,7 +124,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                 encoder,
                 new Http2Settings()
                         .maxConcurrentStreams(client.port.settings.maxStreams)
-                        .initialWindowSize(STREAM_WINDOW_BYTES));
+                        .initialWindowSize(client.port.settings.initialWindowBytes));
         this.client = client;
         this.settings = client.port.settings;
         this.template = client.template().withProtocol(HTTP_2);
@@ -163,9 +170,9 @@ final class Http2Handler extends Http2ConnectionHandler {
     public void handlerAdded(ChannelHandlerContext context) throws Exception {
         super.handlerAdded(context);
         var windows = decoder().flowController();
-        windows.initialWindowSize(STREAM_WINDOW_BYTES);
+        // Refilled as bytes arrive, so a stalled request never blocks the others.
         windows.incrementWindowSize(
-                connection().connectionStream(), CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+                connection().connectionStream(), settings.connectionWindowBytes - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         client.flushSoon();
         if (settings.pingInterval.isPositive()) checkAliveAfter(context, settings.pingInterval, false);
     }
@@ -180,7 +187,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         while (!incomplete.isEmpty()) {
             var exchange = incomplete.remove();
-            if (exchange.body.unreadBytes() > 0) exchange.dispatch();
+            if (exchange.body.unreadBytes() > 0 || exchange.isUnary()) exchange.dispatch();
             else if (exchange.isNew()) client.schedule(exchange::dispatch, DATA_DELAY);
         }
         super.channelReadComplete(context);
@@ -237,6 +244,18 @@ final class Http2Handler extends Http2ConnectionHandler {
             checkAliveAfter(context, settings.pingTimeout, true);
         }
         receivedSincePing = false;
+    }
+
+    /** Sends one change at a time, because Netty remembers each until the client acknowledges it. */
+    private void updateInitialWindow(ChannelHandlerContext context) {
+        boolean wanted =
+                waitingBodies > 0 && (narrow || waitingBodies >= MANY_WAITING_BODIES || client.port.isMemoryScarce());
+        if (wanted == narrow || !settingsAcknowledged || !context.channel().isActive()) return;
+        narrow = wanted;
+        settingsAcknowledged = false;
+        var changed = new Http2Settings().initialWindowSize(narrow ? NARROW_WINDOW_BYTES : settings.initialWindowBytes);
+        encoder().writeSettings(context, changed, context.newPromise());
+        client.flushSoon();
     }
 
     /** Counts a frame that carries no request. */
@@ -301,6 +320,8 @@ final class Http2Handler extends Http2ConnectionHandler {
         @Override
         public void onSettingsAckRead(ChannelHandlerContext context) throws Http2Exception {
             connection().remote().maxActiveStreams(Integer.MAX_VALUE);
+            settingsAcknowledged = true;
+            updateInitialWindow(context);
             onIdleFrame();
         }
 
@@ -375,24 +396,43 @@ final class Http2Handler extends Http2ConnectionHandler {
         }
 
         void receive(ByteBuf data, boolean last) {
-            boolean first = isNew() && body.unreadBytes() == 0;
+            boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
             if (!body.add(data, last)) {
                 client.reportExceeded(Limit.MEMORY);
-                reset(ENHANCE_YOUR_CALM);
-            } else if (last) {
+                if (isNew()) fail(RpcException.noMemory());
+                else reset(ENHANCE_YOUR_CALM);
+            } else if (last || body.isTooLong()) {
                 dispatch();
             } else if (first) {
                 incomplete.add(this);
             }
         }
 
-        void dispatch() {
-            if (dispatch(template)) unhandled++;
+        @Override
+        HttpRequest template() {
+            return template;
         }
 
         @Override
-        void onHandled() {
-            unhandled--;
+        void addUnhandled(int change) {
+            unhandled += change;
+        }
+
+        @Override
+        void addWaitingBodies(int change) {
+            waitingBodies += change;
+            updateInitialWindow(context);
+        }
+
+        /** The surplus makes Netty send the update now, and keeps the window open if the initial one shrinks. */
+        @Override
+        void allow(int bytes) {
+            try {
+                decoder().flowController().incrementWindowSize(stream, bytes + STREAM_WINDOW_BYTES);
+                client.flushSoon();
+            } catch (Http2Exception e) {
+                onError(context, true, e);
+            }
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.actd.grpc.transport;
 
 import com.typesafe.config.Config;
 import io.actd.grpc.config.ApiConfig;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.time.Duration;
 
 /** The effective limits of a client port. {@code reference.conf} and {@link ApiConfig} describe them. */
@@ -12,6 +13,11 @@ final class PortSettings {
     /** For a small heap, the connection limit is lowered, because the buffers of an ordinary connection are not counted. */
     private static final long MIN_HEAP_BYTES_PER_CONNECTION = 40 << 10;
 
+    /** The memory for connections holds the initial windows of this many streams, if they are not smaller than a frame. */
+    private static final int WINDOWS_PER_BUDGET = 768;
+
+    final int initialWindowBytes; // what a client may send on a new stream before memory is reserved for it
+    final int connectionWindowBytes; // what it may send on all streams before it learns of a smaller initial window
     final int maxConnections;
     final int backlog;
     final int maxStreams;
@@ -21,7 +27,9 @@ final class PortSettings {
     final Duration pingInterval; // zero for no pings
     final Duration pingTimeout;
 
-    PortSettings(Config root, ApiConfig.ConnectionLimits limits) {
+    PortSettings(Config root, ApiConfig.ConnectionLimits limits, long memoryBytes) {
+        initialWindowBytes = Math.clamp(memoryBytes / WINDOWS_PER_BUDGET, 16 << 10, Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        connectionWindowBytes = Math.clamp(memoryBytes / 4, 1 << 20, 16 << 20);
         var config = root.getConfig("actd.api");
         long heapBytes = Runtime.getRuntime().maxMemory();
         maxConnections = (int) Math.clamp(

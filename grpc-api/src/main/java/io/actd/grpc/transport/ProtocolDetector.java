@@ -1,5 +1,8 @@
 package io.actd.grpc.transport;
 
+import io.actd.actors.scheduler.Flow;
+import io.actd.actors.scheduler.Requester;
+import io.actd.persistence.operation.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -54,7 +57,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** Not reading hides that the client has left, so a waiting task still counts against the limits on connections. */
     private void runHandshakeTask(Runnable task) {
         connection.pauseReading(true);
-        connection.port.handshakes.execute(() -> {
+        var flow = new Flow(Operation.Priority.NORMAL, ClientConnection.addressOf(connection.channel), connection.port);
+        connection.port.handshakes.execute(Requester.of(flow), () -> flow, () -> {
             connection.execute(() -> connection.pauseReading(false));
             task.run();
         });

@@ -4,8 +4,12 @@ import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.PullSource;
 import io.actd.actors.request.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
+import io.actd.grpc.rpc.FrameValidator;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,12 +21,24 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a request that the handler has not read yet. They count as memory of the connection. */
+/** The bytes of a request that the handler has not read yet. They count as memory of the connection, unless the whole body is reserved. */
 final class RequestBody {
+    /** The array for a whole body is allocated once this fraction has arrived, so that a mere length costs nothing. */
+    private static final int GROWTH = 16;
+
+    private static final byte[] EMPTY = {};
+
     private final Exchange exchange;
     private final ClientConnection connection;
 
-    private final RequestBuffer unread;
+    private RequestBuffer unread;
+
+    /** Has the declared size of the body while that is collected. Any excess goes to {@link #unread}. */
+    private MemoryBudgets.@Nullable Reservation whole;
+
+    private byte[] collected = EMPTY;
+    private int collectedBytes;
+    private @Nullable Throwable failure;
     private boolean complete;
     private boolean discarding;
 
@@ -36,6 +52,62 @@ final class RequestBody {
         this.exchange = exchange;
         this.connection = connection;
         this.unread = new RequestBuffer(connection.memory);
+    }
+
+    /** Must precede the first bytes. */
+    void chargeTo(MemoryBudgets.Share memory) {
+        if (memory != connection.memory) unread = new RequestBuffer(memory);
+    }
+
+    int receivedBytes() {
+        return collectedBytes + unreadBytes();
+    }
+
+    /** Returns the size of the first gRPC frame, or -1 if its prefix is incomplete. */
+    long firstFrameBytes() {
+        return unreadBytes() < FrameValidator.PREFIX_BYTES
+                ? -1
+                : FrameValidator.PREFIX_BYTES + FrameValidator.declaredLength(unread.bytes());
+    }
+
+    /** Accounts for a complete body that has to wait. False if there is no memory. */
+    boolean tryReserve() {
+        return unread.tryReserve(0);
+    }
+
+    /** Reserves memory for the whole body, and collects it in one array from now on. False if there is no memory. */
+    boolean tryCollect(int bytes, MemoryBudgets.Share memory) {
+        var reservation = memory.reserve();
+        if (!reservation.tryResize(bytes)) return false;
+        whole = reservation;
+        collect(
+                Unpooled.wrappedBuffer(
+                        unread.take(Math.min(bytes, unreadBytes())).toArrayUnsafe()),
+                bytes);
+        unread.tryReserve(0);
+        return true;
+    }
+
+    private void collect(ByteBuf bytes, int wholeBytes) {
+        int length = Math.min(bytes.readableBytes(), wholeBytes - collectedBytes);
+        int needed = collectedBytes + length;
+        if (needed > collected.length)
+            collected = Arrays.copyOf(
+                    collected,
+                    needed > wholeBytes / GROWTH ? wholeBytes : Math.min(needed * GROWTH, wholeBytes / GROWTH));
+        bytes.readBytes(collected, collectedBytes, length);
+        collectedBytes = needed;
+    }
+
+    /** Whether the client has sent more than it has declared. */
+    boolean isTooLong() {
+        return whole != null && unreadBytes() > 0;
+    }
+
+    /** Discards the body. Its reader gets the failure. */
+    void fail(Throwable cause) {
+        failure = cause;
+        discard();
     }
 
     boolean isComplete() {
@@ -52,6 +124,7 @@ final class RequestBody {
 
     /** Copies the bytes. False if there is no memory for them. */
     boolean add(ByteBuf bytes, boolean last) {
+        if (whole != null) collect(bytes, (int) whole.bytes());
         int length = bytes.readableBytes();
         if (discarding) {
             exchange.onConsumed(length);
@@ -67,6 +140,7 @@ final class RequestBody {
 
     /** A body that is complete needs no stream. */
     RequestEntity entity(ContentType type) {
+        if (failure != null) return HttpEntities.createChunked(type, Source.failed(failure));
         return complete ? HttpEntities.create(type, take()) : HttpEntities.createChunked(type, source());
     }
 
@@ -105,6 +179,13 @@ final class RequestBody {
 
     private ByteString take() {
         var bytes = unread.take(unreadBytes());
+        if (whole != null) {
+            bytes = ByteString.fromArrayUnsafe(collected, 0, collectedBytes).concat(bytes);
+            collected = EMPTY;
+            collectedBytes = 0;
+            whole.close();
+            whole = null;
+        }
         unread.clear();
         if (!bytes.isEmpty()) exchange.onConsumed(bytes.length());
         return bytes;

@@ -78,6 +78,30 @@ final class RequestHead {
         return sizeBytes;
     }
 
+    String path() {
+        int query = target.indexOf('?');
+        return query < 0 ? target : target.substring(0, query);
+    }
+
+    /** Returns the first value of a field, or null. */
+    @Nullable
+    String field(String name) {
+        for (var header : headers) {
+            if (header.name().equalsIgnoreCase(name)) return header.value();
+        }
+        return null;
+    }
+
+    @Nullable
+    String token() {
+        var token = field("token");
+        return token != null ? token : field("authorization");
+    }
+
+    boolean isPut() {
+        return method.equals("PUT");
+    }
+
     boolean isHead() {
         return method.equals("HEAD");
     }

@@ -106,6 +106,7 @@ class ClientPortTest {
                         else if (handled.incrementAndGet() == 1) written.join();
                         return new CompletableFuture<>();
                     },
+                    RequestClassifier.BY_ADDRESS,
                     member.system(),
                     config,
                     MemoryBudgets.ofHeap(4L << 30),

@@ -10,6 +10,7 @@ import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.grpc.transport.RequestClassifier;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
@@ -88,7 +89,8 @@ final class Listeners {
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(
                 config.urls().metrics(),
-                endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits),
+                endpoint ->
+                        new ClientPort(endpoint, handler, RequestClassifier.BY_ADDRESS, system, api, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
         for (var url : config.urls().management()) {
             var routes = PekkoManagement.get(system).getRoutes();

@@ -1,14 +1,17 @@
 package io.actd.persistence.environment;
 
-import java.util.EnumMap;
+import com.google.common.collect.MapMaker;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Together the limits leave a tenth of the heap for data that no budget counts. To keep that headroom, the limits
  * for requests, responses and other transient data shrink as {@link Budget#STATE} grows, down to 55 % when it is full.
- * Thread-safe.
+ *
+ * <p>A connection sees the budgets through a {@link #forClient view}, which keeps it from using up the memory of others. Thread-safe.
  */
+@SuppressWarnings("EnumOrdinal") // there is no concurrent EnumMap
 public final class MemoryBudgets {
     private static final long MIB = 1 << 20;
 
@@ -85,33 +90,30 @@ public final class MemoryBudgets {
     }
 
     /** The limit and the current usage of one budget, for a member or for one of its connections. */
-    public static final class Share {
-        /**
-         * A connection may use this much even if others have exhausted the limit, so that its small requests are
-         * served.
-         */
-        private static final long GUARANTEED_BYTES = 32 << 10;
-
-        /**
-         * A connection may use this many times what it leaves free: three quarters of the limit if it is the only one.
-         */
-        private static final int USED_PER_FREE_BYTE = 3;
-
+    public static sealed class Share permits ConnectionShare {
         private final LongSupplier processLimitBytes;
         private final IntSupplier members;
 
-        /** For the share of a connection, the member's share, in which its bytes also count. Otherwise null. */
-        private final @Nullable Share total;
+        /** The usage of the member, or of the client to which a connection belongs. */
+        final ConnectionShare.Usage used;
 
-        private final AtomicLong usedBytes = new AtomicLong();
-        private volatile LongSupplier usage = usedBytes::get;
+        private final Queue<Runnable> releaseListeners;
+        private volatile @Nullable LongSupplier measured;
 
         private Share(long processLimitBytes, IntSupplier members) {
-            this(() -> processLimitBytes, members, null);
+            this(() -> processLimitBytes, members);
         }
 
-        private Share(LongSupplier processLimitBytes, IntSupplier members, @Nullable Share total) {
-            this.total = total;
+        Share(Share member, ConnectionShare.Usage client) {
+            this.used = client;
+            this.releaseListeners = member.releaseListeners;
+            this.processLimitBytes = member.processLimitBytes;
+            this.members = member.members;
+        }
+
+        private Share(LongSupplier processLimitBytes, IntSupplier members) {
+            this.used = new ConnectionShare.Usage();
+            this.releaseListeners = new ConcurrentLinkedQueue<>();
             this.processLimitBytes = processLimitBytes;
             this.members = members;
         }
@@ -126,35 +128,49 @@ public final class MemoryBudgets {
          * than the limit.
          */
         public long usedBytes() {
-            return usage.getAsLong();
+            var size = measured;
+            return size == null ? used.totalBytes() : size.getAsLong();
         }
 
         /** Reads the usage from {@code size} from now on, for a budget that is measured instead of counted. */
         public void measureWith(LongSupplier size) {
-            usage = size;
+            measured = size;
         }
 
         /**
          * Acquires bytes unless that would exceed the limit. On success the caller must {@link #release} them later. An
          * unused share admits any amount, because otherwise the largest requests could never be served.
          *
-         * <p>The share of a connection may use at most three times what remains free in the member's share. Its first
-         * 32 KiB are admitted until the member's usage reaches twice the limit.
+         * <p>The share of a connection has further limits: see {@link ConnectionShare}.
          */
         public boolean tryAcquire(long bytes) {
-            long before = usedBytes.getAndAdd(bytes);
-            if (total == null ? fits(before, bytes) : tryAcquireFrom(total, before, bytes)) return true;
-            usedBytes.addAndGet(-bytes);
+            if (fits(used.main().getAndAdd(bytes), bytes)) return true;
+            used.main().addAndGet(-bytes);
             return false;
         }
 
-        private boolean tryAcquireFrom(Share all, long before, long bytes) {
-            if (before + bytes <= GUARANTEED_BYTES && all.usedBytes() < 2 * all.limitBytes()) {
-                all.acquire(bytes);
-                return true;
+        /** Returns whether {@link #tryAcquire} would succeed now. */
+        public boolean hasRoom(long bytes) {
+            return fits(used.main().get(), bytes);
+        }
+
+        /** Returns whether the usage is no more than that of a few small requests. */
+        public boolean isNearlyUnused() {
+            return usedBytes() <= ConnectionShare.SMALL_BYTES;
+        }
+
+        /** Runs the listener once, when anybody next releases bytes of this budget. It must not block or take a lock. */
+        public void onNextRelease(Runnable listener) {
+            releaseListeners.add(listener);
+        }
+
+        final void notifyReleased() {
+            if (releaseListeners.isEmpty()) return;
+            // Counted, because a listener may register again at once.
+            for (int left = releaseListeners.size(); left > 0; left--) {
+                var listener = releaseListeners.poll();
+                if (listener != null) listener.run();
             }
-            long leftFree = all.limitBytes() - all.usedBytes() - bytes;
-            return (before <= 0 || (before + bytes) / USED_PER_FREE_BYTE <= leftFree) && all.tryAcquire(bytes);
         }
 
         private boolean fits(long before, long bytes) {
@@ -163,23 +179,28 @@ public final class MemoryBudgets {
 
         /** Acquires bytes even beyond the limit, for data that was already accepted and must not be dropped. */
         public void acquire(long bytes) {
-            usedBytes.addAndGet(bytes);
-            if (total != null) total.acquire(bytes);
+            used.main().addAndGet(bytes);
         }
 
         /** Returns bytes that were acquired from this share. */
         public void release(long bytes) {
             acquire(-bytes);
+            notifyReleased();
         }
 
         /** Sets the usage, for a budget with a single owner that tracks the total. */
         public void setUsedBytes(long allBytes) {
-            usedBytes.set(allBytes);
+            used.main().set(allBytes);
         }
 
         /** Returns an empty reservation. */
         public Reservation reserve() {
-            return new Reservation(this);
+            return reserve(deniedBytes -> {});
+        }
+
+        /** Returns an empty reservation that tells {@code onDenied} each size for which this share has no room. */
+        public Reservation reserve(LongConsumer onDenied) {
+            return new Reservation(this, onDenied);
         }
 
         /** Returns whether the usage has reached the limit. */
@@ -191,10 +212,12 @@ public final class MemoryBudgets {
     /** Bytes that one owner has acquired from a {@link Share}. Closing releases them and is idempotent. Thread-safe. */
     public static final class Reservation implements AutoCloseable {
         private final Share share;
+        private final LongConsumer onDenied;
         private long bytes;
         private boolean closed;
 
-        private Reservation(Share share) {
+        private Reservation(Share share, LongConsumer onDenied) {
+            this.onDenied = onDenied;
             this.share = share;
         }
 
@@ -204,10 +227,35 @@ public final class MemoryBudgets {
          */
         public synchronized boolean tryResize(long newBytes) {
             if (closed) return false;
-            if (newBytes <= bytes) share.release(bytes - newBytes);
-            else if (!share.tryAcquire(newBytes - bytes)) return false;
+            if (newBytes > bytes && !share.tryAcquire(newBytes - bytes)) {
+                onDenied.accept(newBytes);
+                return false;
+            }
+            if (newBytes < bytes) share.release(bytes - newBytes);
             bytes = newBytes;
             return true;
+        }
+
+        /** Like {@link #tryResize}, but never shrinks. */
+        public synchronized boolean tryGrowTo(long minBytes) {
+            return tryResize(Math.max(bytes, minBytes));
+        }
+
+        /** Like {@link #tryResize}, by a difference. */
+        public synchronized boolean tryAdd(long moreBytes) {
+            return tryResize(bytes + moreBytes);
+        }
+
+        /** Sets the size even beyond the limit, for data that was admitted with an estimate. Does nothing once closed. */
+        public synchronized void resize(long newBytes) {
+            if (closed || tryResize(newBytes)) return;
+            share.acquire(newBytes - bytes);
+            bytes = newBytes;
+        }
+
+        /** Returns the limit of its budget. */
+        public long limitBytes() {
+            return share.limitBytes();
         }
 
         /** Returns the current size, which is 0 once it is closed. */
@@ -225,28 +273,67 @@ public final class MemoryBudgets {
     /** The number of members that share the heap of this process. */
     private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();
 
-    private final Map<Budget, Share> shares = new EnumMap<>(Budget.class);
+    private record Owner(Object client, Object connection, boolean privileged) {}
+
+    /** By the ordinal of the budget. A view creates its shares on first use. */
+    private final AtomicReferenceArray<@Nullable Share> shares = new AtomicReferenceArray<>(Budget.values().length);
+
+    private final MemoryBudgets member;
+    private final Owner owner;
+
+    // Those of the member. The values are weak: whoever holds memory refers to its share, and that to its view and its
+    // client.
+    private final Map<Owner, MemoryBudgets> views;
+    private final Map<List<Object>, ConnectionShare.Usage> clients;
 
     private MemoryBudgets(long heapBytes, IntSupplier members) {
-        for (var budget : FIXED) shares.put(budget, new Share(budget.limitBytes(heapBytes), members));
+        this.member = this;
+        this.owner = new Owner(this, this, false);
+        this.views = new MapMaker().weakValues().makeMap();
+        this.clients = new MapMaker().weakValues().makeMap();
+        for (var budget : FIXED) shares.set(budget.ordinal(), new Share(budget.limitBytes(heapBytes), members));
         var state = of(Budget.STATE);
         LongSupplier restBytes =
                 () -> heapBytes - Math.min(state.usedBytes(), state.limitBytes()) * members.getAsInt() * 3 / 2;
         for (var budget : Budget.values()) {
-            shares.putIfAbsent(budget, new Share(() -> budget.limitBytes(restBytes.getAsLong()), members, null));
+            if (!FIXED.contains(budget))
+                shares.set(budget.ordinal(), new Share(() -> budget.limitBytes(restBytes.getAsLong()), members));
         }
     }
 
-    private MemoryBudgets(MemoryBudgets total) {
-        total.shares.forEach((budget, all) -> shares.put(budget, new Share(all.processLimitBytes, all.members, all)));
+    private MemoryBudgets(MemoryBudgets member, Owner owner) {
+        this.member = member;
+        this.owner = owner;
+        this.views = member.views;
+        this.clients = member.clients;
+    }
+
+    /** Returns the view of a new connection, which counts as a client of its own. Its usage also counts for the member. */
+    public MemoryBudgets forConnection() {
+        var connection = new Object();
+        return new MemoryBudgets(member, new Owner(connection, connection, false));
     }
 
     /**
-     * Returns the budgets of one client connection. Its usage also counts here, but it cannot exhaust a limit: see
-     * {@link Share#tryAcquire}.
+     * Returns the view for one client's requests on the connection of this view.
+     *
+     * @param client equal for all connections of the client
+     * @param privileged whether the requests may use the memory that is reserved for status, leases and administration
      */
-    public MemoryBudgets forConnection() {
-        return new MemoryBudgets(this);
+    public MemoryBudgets forClient(Object client, boolean privileged) {
+        if (owner.privileged == privileged && owner.client.equals(client)) return this;
+        return views.computeIfAbsent(
+                new Owner(client, owner.connection, privileged), absent -> new MemoryBudgets(member, absent));
+    }
+
+    /** Returns the client of this view. */
+    public Object client() {
+        return owner.client;
+    }
+
+    /** Returns a key that is the same for all views of a connection. */
+    public Object connection() {
+        return owner.connection;
     }
 
     /** Returns a share without a limit, for memory that the caller bounds in another way. */
@@ -262,8 +349,8 @@ public final class MemoryBudgets {
     /** Returns unused budgets with the same limits, except for the given one. */
     public MemoryBudgets withLimit(Budget budget, long limitBytes) {
         var other = ofHeap(0);
-        other.shares.replaceAll(
-                (each, none) -> new Share(each == budget ? limitBytes : of(each).limitBytes(), () -> 1));
+        for (var each : Budget.values())
+            other.shares.set(each.ordinal(), new Share(each == budget ? limitBytes : of(each).limitBytes(), () -> 1));
         return other;
     }
 
@@ -283,6 +370,11 @@ public final class MemoryBudgets {
 
     /** Returns the share that tracks a budget; every call returns the same object. */
     public Share of(Budget budget) {
-        return Objects.requireNonNull(shares.get(budget));
+        var share = shares.get(budget.ordinal());
+        if (share != null) return share;
+        var client = clients.computeIfAbsent(List.of(owner.client, budget), absent -> new ConnectionShare.Usage());
+        shares.compareAndSet(
+                budget.ordinal(), null, new ConnectionShare(this, budget, member.of(budget), client, owner.privileged));
+        return of(budget);
     }
 }

@@ -249,8 +249,9 @@ public final class MvccStore {
      *
      * @param keyValues the number of key-values found
      * @param bytes their size, where each visited key counts at least {@link #MIN_KEY_COST_BYTES}
+     * @param maxRecordBytes the size of the largest
      */
-    public record ReadCost(long keyValues, long bytes) {}
+    public record ReadCost(long keyValues, long bytes, long maxRecordBytes) {}
 
     /**
      * Estimates a read from the index alone, and stops after the key at which the cost exceeds {@code maxBytes}.
@@ -260,14 +261,17 @@ public final class MvccStore {
     public ReadCost readCost(KeyRange range, ReadRevision at, long limit, long maxBytes) {
         long found = 0;
         long bytes = 0;
+        long largest = 0;
         for (var keys = index.slice(range).ascending();
                 (limit <= 0 || found < limit) && bytes <= maxBytes && keys.next(); ) {
             var history = keys.history();
             int live = at.liveIn(history);
             if (live >= 0) found++;
-            bytes += Math.max(MIN_KEY_COST_BYTES, live < 0 ? 0 : history.recordBytes(live));
+            long recordBytes = live < 0 ? 0 : history.recordBytes(live);
+            bytes += Math.max(MIN_KEY_COST_BYTES, recordBytes);
+            largest = Math.max(largest, recordBytes);
         }
-        return new ReadCost(found, bytes);
+        return new ReadCost(found, bytes, largest);
     }
 
     /**

@@ -78,7 +78,12 @@ public interface Operation {
         /** Reads and writes of keys. */
         NORMAL,
         /** Work that grows with the store, however small the request is. */
-        BULK
+        BULK;
+
+        /** Returns whether the class has memory that reads and writes of keys cannot use up. */
+        public boolean isPrivileged() {
+            return this != NORMAL && this != BULK;
+        }
     }
 
     /** The categories of the audit log. Its flag uses these names in lower case. */

@@ -119,12 +119,11 @@ public final class DeferredResponse {
      * Protects the revisions of the response from compaction and returns its reader, which must be closed. Reads
      * nothing yet. For a write, call it before the next entry is applied, which may be a compaction.
      *
-     * @param memory the share from which the reader acquires its memory
-     * @throws RequestException if the share is exhausted
+     * @param memory the reader grows it as needed, and closes it
      * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has been accepted above one of its
      *     revisions
      */
-    public ResponseReader open(MemoryBudgets.Share memory) {
+    public ResponseReader open(MemoryBudgets.Reservation memory) {
         return new ResponseReader(this, store.read(oldestRevision()), memory);
     }
 
@@ -143,6 +142,17 @@ public final class DeferredResponse {
     /** Returns whether the response is small enough for {@link #readAll()}. */
     public boolean isSmall() {
         return isSmall(store, reads);
+    }
+
+    /** Estimates the size of the key-values of a {@link #isSmall small} response from the index. */
+    public long estimatedBytes() {
+        long bytes = 0;
+        for (var read : reads) {
+            if (read == null || read.request().getCountOnly()) continue;
+            bytes += store.readCost(read.range(), read.revision(), RangeScan.fetchLimit(read.request()), SMALL_BYTES)
+                    .bytes();
+        }
+        return bytes;
     }
 
     /**

@@ -45,13 +45,35 @@ public final class RangePages implements AutoCloseable {
             Supplier<MvccStore> stores,
             ResponseHeaders headers,
             RangeRequest request,
-            MemoryBudgets.Share share,
+            MemoryBudgets.Reservation memory,
             long maxChunkBytes) {
         this.stores = stores;
         this.headers = headers;
         this.rest = request.toBuilder().clearSortOrder().clearSortTarget();
-        this.memory = share.reserve();
-        this.chunkBytes = Math.min(Math.min(maxChunkBytes, CHUNK_BYTES), share.limitBytes() / CHUNKS_PER_SHARE);
+        this.memory = memory;
+        this.chunkBytes = Math.min(Math.min(maxChunkBytes, CHUNK_BYTES), memory.limitBytes() / CHUNKS_PER_SHARE);
+    }
+
+    /**
+     * Reserves the memory for the largest chunk, so that the stream does not run out of it halfway. Takes a pass over the index.
+     *
+     * @throws RequestException if there is not enough; the call may be repeated
+     */
+    public void reserve() {
+        if (rest.getCountOnly()) return;
+        var store = stores.get();
+        var cost = store.readCost(
+                KeyRange.of(rest.getKey(), rest.getRangeEnd()), revisionIn(store), rest.getLimit(), Long.MAX_VALUE);
+        long stored = Math.min(cost.bytes(), chunkBytes + cost.maxRecordBytes()) + MvccStore.MIN_KEY_COST_BYTES;
+        reserveChunks(stored + stored / 32); // with the tags and lengths of the encoding
+    }
+
+    private void reserveChunks(long bytesEach) {
+        EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryGrowTo(RETAINED_CHUNKS * bytesEach));
+    }
+
+    private ReadRevision revisionIn(MvccStore store) {
+        return ReadRevision.of(rest.getRevision() > 0 ? rest.getRevision() : store.revision());
     }
 
     /**
@@ -64,8 +86,7 @@ public final class RangePages implements AutoCloseable {
         var range = KeyRange.of(rest.getKey(), rest.getRangeEnd());
         var page = read(range);
         long pageBytes = Math.max(page.getSerializedSize(), (long) page.getKvsCount() * MvccStore.MIN_KEY_COST_BYTES);
-        if (!memory.tryResize(Math.max(memory.bytes(), RETAINED_CHUNKS * pageBytes)))
-            throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
+        reserveChunks(pageBytes);
         if (first == null) first = page.toBuilder().clearKvs().build();
         finished = !page.getMore() || page.getKvsCount() == rest.getLimit();
         if (finished)
@@ -82,8 +103,8 @@ public final class RangePages implements AutoCloseable {
     private RangeResponse read(KeyRange range) {
         while (true) {
             var store = stores.get();
-            var at = ReadRevision.of(rest.getRevision() > 0 ? rest.getRevision() : store.revision());
-            long limit = store.readCost(range, at, rest.getLimit(), chunkBytes).keyValues();
+            long limit = store.readCost(range, revisionIn(store), rest.getLimit(), chunkBytes)
+                    .keyValues();
             var page = rest.clone().setLimit(Math.max(1, limit)).build();
             try {
                 return (RangeResponse)

@@ -53,19 +53,13 @@ public final class ResponseReader implements AutoCloseable {
     private final ReadTxn txn;
     private final ArrayDeque<Segment> remaining = new ArrayDeque<>();
     private int maxRecordBytes;
+    private long neededBytes;
 
-    /** Takes ownership of the transaction. */
-    ResponseReader(DeferredResponse deferred, ReadTxn txn, MemoryBudgets.Share share) {
+    /** Takes ownership of the transaction and the reservation. */
+    ResponseReader(DeferredResponse deferred, ReadTxn txn, MemoryBudgets.Reservation memory) {
         this.deferred = deferred;
         this.txn = txn;
-        this.memory = share.reserve();
-        long requestBytes = 0;
-        for (var read : deferred.reads())
-            requestBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
-        if (!memory.tryResize(requestBytes)) {
-            txn.close();
-            throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
-        }
+        this.memory = memory;
     }
 
     /** Returns the response without its key-values, counts and {@code more} flags. */
@@ -80,19 +74,24 @@ public final class ResponseReader implements AutoCloseable {
 
     /**
      * Reserves the memory for {@link #next}, and returns the length of the whole encoding. That takes a pass over the index, and one
-     * over the key-values of the ranges that are filtered, sorted or {@code keys_only}.
+     * over the key-values of the ranges that are filtered, sorted or {@code keys_only}. It may be repeated if it fails for lack of memory.
      */
     public long prepare() {
         if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
+        neededBytes = 0;
+        for (var read : deferred.reads())
+            neededBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
         var segments = new ArrayList<Segment>();
         long sizeBytes = add(skeleton(), deferred.reads().iterator(), segments);
-        remaining.addAll(segments);
         reserve(RETAINED_CHUNKS * Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes));
+        memory.tryResize(neededBytes);
+        remaining.addAll(segments);
         return sizeBytes;
     }
 
     private void reserve(long moreBytes) {
-        if (!memory.tryResize(memory.bytes() + moreBytes)) throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
+        neededBytes += moreBytes;
+        if (!memory.tryGrowTo(neededBytes)) throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
     }
 
     /** Returns the next chunk, which may be empty, or null at the end. Call {@link #prepare} first. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryBudgetsTest {
     private static final int LARGEST_REQUEST_BYTES = 3 << 19;
+
+    private final MemoryBudgets member = MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.REQUESTS, 8_000_000);
+    private final MemoryBudgets.Share total = member.of(Budget.REQUESTS);
+    private final List<MemoryBudgets.Share> connections = new ArrayList<>();
 
     @ParameterizedTest
     @ValueSource(longs = {256, 512, 1024, 16 * 1024})
@@ -82,21 +87,43 @@ class MemoryBudgetsTest {
     }
 
     @Test
-    void greedyConnections_leaveCapacityForOthers() {
-        var memory = MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.REQUESTS, 4_000_000);
-        var total = memory.of(Budget.REQUESTS);
-        var first = memory.forConnection().of(Budget.REQUESTS);
-        while (first.tryAcquire(1000)) {}
-        assertEquals(3_000_000, total.usedBytes());
-        assertTrue(memory.forConnection().of(Budget.REQUESTS).tryAcquire(1_000_000));
+    void greedyConnection_leavesCapacityForTheOthersOfItsClient() {
+        assertEquals(6_000_000, fill(connectionOf("a", false)), 1000);
+        assertTrue(connectionOf("a", false).tryAcquire(900_000));
+    }
 
-        var late = memory.forConnection().of(Budget.REQUESTS);
-        assertTrue(late.tryAcquire(32 << 10));
-        assertFalse(late.tryAcquire(1));
-        first.release(3_000_000);
-        assertEquals(1_000_000 + (32 << 10), total.usedBytes());
+    @Test
+    void clientWithManyConnections_leavesCapacityForOtherClientsAndClasses() {
+        for (int i = 0; i < 1000; i++) fill(connectionOf("a", false));
+        assertEquals(7_000_000 + 1_750_000, total.usedBytes(), 2000);
+        assertFalse(connectionOf("a", false).hasRoom(1000));
+        assertTrue(connectionOf("a", true).tryAcquire(32 << 10));
+        assertTrue(connectionOf("b", false).tryAcquire(LARGEST_REQUEST_BYTES));
+        assertTrue(connectionOf("c", false).tryAcquire(32 << 10));
+    }
 
-        while (memory.forConnection().of(Budget.REQUESTS).tryAcquire(1000)) {}
-        assertEquals(8_000_000, total.usedBytes(), 1000);
+    @Test
+    void clientHasUsedUpItsShare_itsModestConnectionIsServed() {
+        for (int i = 0; i < 30; i++) fill(connectionOf("a", false));
+        assertTrue(connectionOf("a", false).tryAcquire(32 << 10));
+    }
+
+    @Test
+    void anyNumberOfClients_staysWithinTheReservesAndReturnsEverything() {
+        for (int i = 0; i < 1000; i++) fill(connectionOf(i, i % 2 == 0));
+        assertEquals(8_000_000 + 2_000_000 + 1_000_000, total.usedBytes(), 5000);
+        connections.forEach(share -> share.release(share.usedBytes()));
+        assertEquals(0, total.usedBytes());
+        assertEquals(6_000_000, fill(connectionOf(999, false)), 1000);
+    }
+
+    private MemoryBudgets.Share connectionOf(Object client, boolean privileged) {
+        connections.add(member.forConnection().forClient(client, privileged).of(Budget.REQUESTS));
+        return connections.getLast();
+    }
+
+    private static long fill(MemoryBudgets.Share share) {
+        while (share.tryAcquire(1000)) {}
+        return share.usedBytes();
     }
 }

@@ -62,7 +62,7 @@ class ResponseReaderTest {
                         Operations.read(state, new Range(request)),
                         inChunks(
                                 () -> Operations.locate(state, new Range(request))
-                                        .open(memory),
+                                        .open(memory.reserve()),
                                 1 + commands.below(60)),
                         request::toString);
                 assertEquals(0, memory.usedBytes());
@@ -99,7 +99,7 @@ class ResponseReaderTest {
                         () -> store,
                         StateMachineFixture.HEADERS,
                         plain.build(),
-                        MemoryBudgets.unlimited(),
+                        MemoryBudgets.unlimited().reserve(),
                         commands.below(2000))) {
                     for (var chunk = pages.next(); chunk != null; chunk = pages.next()) {
                         merged.mergeFrom(chunk);
@@ -129,12 +129,12 @@ class ResponseReaderTest {
                     Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
                     inChunks(
                             () -> Operations.locate(state, new Range(byValue.build()))
-                                    .open(tight),
+                                    .open(tight.reserve()),
                             100));
             var some = byValue.setLimit(10).setKeysOnly(true).build();
             assertEquals(
                     Operations.read(state, new Range(some)),
-                    inChunks(() -> Operations.locate(state, new Range(some)).open(tight), 100));
+                    inChunks(() -> Operations.locate(state, new Range(some)).open(tight.reserve()), 100));
             assertEquals(0, tight.usedBytes());
         }
     }
@@ -144,9 +144,11 @@ class ResponseReaderTest {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var memory = MemoryBudgets.ofHeap(20_000_000).of(MemoryBudgets.Budget.REPLIES);
+            memory.acquire(1); // an unused budget admits any amount
+
             try (var reader = Operations.locate(
                             machine.state(), new Range(everything().build()))
-                    .open(memory)) {
+                    .open(memory.reserve())) {
                 assertEquals(
                         EtcdError.TOO_MANY_REQUESTS,
                         assertThrows(RequestException.class, reader::prepare).error());

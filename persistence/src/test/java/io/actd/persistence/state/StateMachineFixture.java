@@ -113,7 +113,8 @@ public final class StateMachineFixture implements AutoCloseable {
         if (applied.deferred() == null) return applied;
         var outcome = applied.outcome() == null
                 ? null
-                : Outcome.success(inChunks(applied.deferred().open(MemoryBudgets.unlimited()), 20));
+                : Outcome.success(inChunks(
+                        applied.deferred().open(MemoryBudgets.unlimited().reserve()), 20));
         return new ApplyResult(
                 applied.requestId(),
                 outcome,

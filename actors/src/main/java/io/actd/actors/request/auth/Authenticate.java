@@ -64,7 +64,7 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
         return call.processor()
                 .settings()
                 .passwords()
-                .matches(request.getPassword(), user.getPassword().toStringUtf8())
+                .matches(request.getPassword(), user.getPassword().toStringUtf8(), call)
                 .thenCompose(matches -> {
                     EtcdError.AUTH_FAILED.throwIf(!matches);
                     return switch (config.tokens()) {

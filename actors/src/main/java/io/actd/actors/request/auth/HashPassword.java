@@ -57,7 +57,7 @@ public record HashPassword(Message request, String password, Function<String, Op
     @Override
     public CompletionStage<Message> execute(Call call) {
         EtcdError.PASSWORD_TOO_LONG.throwIf(Utf8.encodedLength(password) > MAX_PASSWORD_BYTES);
-        return call.processor().settings().passwords().hash(password).thenCompose(hash -> {
+        return call.processor().settings().passwords().hash(password, call).thenCompose(hash -> {
             var encoded = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.US_ASCII));
             return call.execute(withHash.apply(encoded), Message.class);
         });

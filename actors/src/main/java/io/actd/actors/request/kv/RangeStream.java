@@ -2,9 +2,9 @@ package io.actd.actors.request.kv;
 
 import io.actd.actors.request.Call;
 import io.actd.actors.request.PullSource;
+import io.actd.actors.request.ReplyMemory;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.StreamOperation;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.operation.DelegatingOperation;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.RequestLimits;
@@ -60,17 +60,17 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
         var member = call.member();
 
         int maxBytes = call.processor().settings().limits().maxRequestBytes();
+        var memory = new ReplyMemory(call);
         Supplier<PullSource.Cursor<RangeResponse>> open = () -> {
-            var pages = new RangePages(
-                    member.state()::store,
-                    member::header,
-                    request,
-                    call.memory(MemoryBudgets.Budget.REPLIES),
-                    maxBytes);
+            var pages = new RangePages(member.state()::store, member::header, request, memory.reservation(), maxBytes);
+            pages.reserve();
             return new PullSource.Cursor<>(pages::next, () -> call.releaseWhenSent(pages::close));
         };
         var reads = call.executor(Work.CHUNK);
-        return PullSource.of(() -> CompletableFuture.supplyAsync(open, reads), reads)
+        return PullSource.of(
+                        () -> CompletableFuture.supplyAsync(() -> memory.run(Work.CHUNK, open), reads)
+                                .thenCompose(opened -> opened),
+                        reads)
                 .map(page -> ResponseBody.of(
                         RangeStreamResponse.newBuilder().setRangeResponse(page).build()));
     }

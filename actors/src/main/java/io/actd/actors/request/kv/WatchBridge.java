@@ -2,7 +2,7 @@ package io.actd.actors.request.kv;
 
 import com.google.common.collect.Lists;
 import io.actd.actors.request.Call;
-import io.actd.actors.request.CallBudget;
+import io.actd.actors.request.Limit;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RoleLimits;
 import io.actd.actors.request.RpcException;
@@ -10,6 +10,7 @@ import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.operation.Operation;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Connects one Watch RPC to its stream actor. Requests go in, with a bounded number unacknowledged. Responses come out
  * one batch at a time, so the actor learns how fast the client reads (spec W-32).
  *
- * <p>The stream and each watch are charged to the {@link CallBudget} of the connection, a watch from the arrival of
+ * <p>The stream and each watch are charged to the caller's memory for watchers, a watch from the arrival of
  * its request until it is cancelled.
  *
  * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
@@ -96,7 +97,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private final AsyncCallback<Queue<ResponseBody>> onBatch = createAsyncCallback(this::startBatch);
         private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
-        private final CallBudget.Reservation memory = CallBudget.forWatches(call);
+        private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.WATCHERS, Limit.WATCHES);
 
         private final RoleLimits.Watches quota = RoleLimits.forWatches(call);
         private @Nullable ActorRef<WatchStream.Command> stream;
@@ -130,7 +131,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
 
         @Override
         public void preStart() {
-            if (!memory.tryAcquire(STREAM_BYTES)) {
+            if (!memory.tryAdd(STREAM_BYTES)) {
                 failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
                 return;
             }
@@ -162,7 +163,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
 
         @Override
         public void onReleased(int keyBytes) {
-            memory.release(watchBytes(keyBytes));
+            memory.tryAdd(-watchBytes(keyBytes));
         }
 
         @Override
@@ -210,7 +211,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         private void receive(WatchRequest received) {
             var create = received.getCreateRequest();
             boolean overLimit = received.hasCreateRequest()
-                    && !memory.tryAcquire(watchBytes(
+                    && !memory.tryAdd(watchBytes(
                             create.getKey().size() + create.getRangeEnd().size()));
             var request = new WatchStream.Request(
                     overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, this::acknowledge);

@@ -2,15 +2,19 @@ package io.actd.actors.request.lease;
 
 import com.google.protobuf.Message;
 import io.actd.actors.request.Call;
-import io.actd.actors.request.CallBudget;
+import io.actd.actors.request.Limit;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RpcException;
+import io.actd.actors.request.Shared;
+import io.actd.actors.request.StreamOperation;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -33,6 +37,10 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
     /** The heap of a renewal, from its request until its response is pulled. */
     private static final long RENEWAL_BYTES = 768;
 
+    /** The connections that have a stream for free. Each gets one, so that no lack of memory makes a lease expire. */
+    private static final Shared<Set<Object>> WITH_FREE_STREAM =
+            new Shared<>(processor -> ConcurrentHashMap.newKeySet());
+
     private final Inlet<LeaseKeepAliveRequest> in = Inlet.create("KeepAlivePipeline.in");
     private final Outlet<ResponseBody> out = Outlet.create("KeepAlivePipeline.out");
     private final FlowShape<LeaseKeepAliveRequest, ResponseBody> shape = FlowShape.of(in, out);
@@ -53,8 +61,12 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
     }
 
     private final class Logic extends GraphStageLogic {
+        private final boolean free =
+                WITH_FREE_STREAM.get(call).add(call.caller().connection());
+
         /** Covers the stream with one renewal. */
-        private final CallBudget.Reservation streamMemory = CallBudget.forKeepAlive(call);
+        private final MemoryBudgets.Reservation streamMemory =
+                call.reserve(MemoryBudgets.Budget.OPEN_CALLS, Limit.OPEN_CALLS);
 
         private final MemoryBudgets.Reservation renewalMemory =
                 call.memory(MemoryBudgets.Budget.RENEWALS).reserve();
@@ -70,7 +82,7 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
 
                 @Override
                 public void onPush() {
-                    if (streamMemory.growTo(CallBudget.STREAM_BYTES))
+                    if (free || streamMemory.tryGrowTo(StreamOperation.STREAM_BYTES))
                         pending.add(call.execute(new LeaseKeepAlive(grab(in)), Message.class));
                     else pending.add(CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS)));
                     advance();
@@ -118,6 +130,8 @@ final class KeepAlivePipeline extends GraphStage<FlowShape<LeaseKeepAliveRequest
                     .whenComplete((all, failure) -> {
                         renewalMemory.close();
                         streamMemory.close();
+                        if (free)
+                            WITH_FREE_STREAM.get(call).remove(call.caller().connection());
                     });
         }
     }

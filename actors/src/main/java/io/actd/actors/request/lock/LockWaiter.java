@@ -2,8 +2,9 @@ package io.actd.actors.request.lock;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.request.Call;
-import io.actd.actors.request.CallBudget;
+import io.actd.actors.request.Limit;
 import io.actd.actors.request.RpcException;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.operation.Operation;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * caller cancels or fails, its key is deleted (spec LK-8). A key that was the oldest from the start is kept: the client
  * may have retried its call, and hold the lock through that key.
  *
- * <p>A caller that has to wait counts against the {@link CallBudget}.
+ * <p>A caller that has to wait counts against the memory budget for open calls.
  */
 final class LockWaiter {
     /**
@@ -58,7 +59,7 @@ final class LockWaiter {
     private final ByteString name;
     private final long valueBytes;
     private final Call call;
-    private final CallBudget.Reservation memory;
+    private final MemoryBudgets.Reservation memory;
     /** Resolved at the start, because the token may expire while the caller waits. */
     private final AuthInfo user;
     // Guarded by this.
@@ -70,7 +71,7 @@ final class LockWaiter {
         this.name = name;
         this.valueBytes = valueBytes;
         this.call = call;
-        this.memory = CallBudget.forOpenCall(call);
+        this.memory = call.reserve(MemoryBudgets.Budget.OPEN_CALLS, Limit.OPEN_CALLS);
         this.user = call.permissions().identity();
     }
 
@@ -168,7 +169,8 @@ final class LockWaiter {
         var previous = entry.value();
         // The name is held in the request and in the key, and each watch may copy its key.
         long keyBytes = 3L * name.size() + 2L * predecessor.size();
-        if (!memory.growTo(WAITER_BYTES + keyBytes + valueBytes + (previous == null ? 0 : previous.size()))) {
+        if (!abandoned
+                && !memory.tryGrowTo(WAITER_BYTES + keyBytes + valueBytes + (previous == null ? 0 : previous.size()))) {
             // A key that existed before may belong to another call that still waits.
             if (firstWait && previous == null) deleteKey(entry);
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);

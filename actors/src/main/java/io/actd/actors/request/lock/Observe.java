@@ -3,11 +3,12 @@ package io.actd.actors.request.lock;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.actd.actors.request.Call;
-import io.actd.actors.request.CallBudget;
+import io.actd.actors.request.Limit;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RpcException;
 import io.actd.actors.request.StreamOperation;
 import io.actd.actors.request.kv.WatchKeys;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.DelegatingOperation;
 import io.actd.persistence.operation.Operation;
@@ -35,7 +36,8 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
 
     @Override
     public Source<ResponseBody, NotUsed> open(Call call) {
-        var observer = new Observer(request.getName(), call, CallBudget.forOpenCall(call));
+        var observer =
+                new Observer(request.getName(), call, call.reserve(MemoryBudgets.Budget.OPEN_CALLS, Limit.OPEN_CALLS));
         call.releaseWhenSent(observer.memory::close);
         observer.reserve(0);
         return Source.repeat(delegate())
@@ -44,11 +46,11 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
                 .map(ResponseBody::of);
     }
 
-    private record Observer(ByteString name, Call call, CallBudget.Reservation memory) {
+    private record Observer(ByteString name, Call call, MemoryBudgets.Reservation memory) {
         /** Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's key-value. */
         void reserve(long leaderBytes) {
             EtcdError.TOO_MANY_REQUESTS.throwIf(
-                    !memory.growTo(2 * CallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes));
+                    !memory.tryGrowTo(2 * StreamOperation.STREAM_BYTES + 3L * name.size() + leaderBytes));
         }
 
         /** The proclamations of one leader, until its key is deleted. If there is no leader, those of the next one. */

@@ -13,6 +13,7 @@ import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RpcException;
 import io.actd.actors.request.RpcMethod;
 import io.actd.actors.request.service.RpcMethods;
+import io.actd.actors.scheduler.Requester;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -153,12 +154,12 @@ public final class SimulatedServer {
     /** Replaces bcrypt, which has its own threads and randomness. */
     private static final class PlainPasswords implements Passwords {
         @Override
-        public CompletionStage<String> hash(String password) {
+        public CompletionStage<String> hash(String password, Requester requester) {
             return CompletableFuture.completedFuture(password);
         }
 
         @Override
-        public CompletionStage<Boolean> matches(String password, String hash) {
+        public CompletionStage<Boolean> matches(String password, String hash, Requester requester) {
             return CompletableFuture.completedFuture(password.equals(hash));
         }
 

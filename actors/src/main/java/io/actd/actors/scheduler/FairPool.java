@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Runs blocking tasks on a number of threads, in fair order, and charges each flow for the time that its tasks take. Thread-safe. */
-final class ReadPool {
+public final class FairPool {
     /** What a task costs beyond its measured time. */
     private static final long DISPATCH_NANOS = 10_000;
 
@@ -15,14 +15,14 @@ final class ReadPool {
     private final Clock clock;
 
     /** @param executor has at least {@code parallelism} threads for this pool */
-    ReadPool(int parallelism, Executor executor, Clock clock) {
+    public FairPool(int parallelism, Executor executor, Clock clock) {
         this.threads = new FairSemaphore(used -> used < parallelism, executor, clock);
         this.executor = executor;
         this.clock = clock;
     }
 
     /** Returns a future that completes after the task, or fails with {@link OverloadException} instead of running it. */
-    <T> CompletableFuture<T> submit(Requester requester, Supplier<T> task) {
+    public <T> CompletableFuture<T> submit(Requester requester, Supplier<T> task) {
         var result = new CompletableFuture<T>();
         // Dependent stages, which encode the response, also run on the thread and are charged.
         Executor charged = steps -> executor.execute(() -> run(requester::flow, steps));
@@ -35,7 +35,7 @@ final class ReadPool {
     }
 
     /** Runs the task in its turn, however late that is. */
-    void execute(Requester requester, Supplier<Flow> flow, Runnable task) {
+    public void execute(Requester requester, Supplier<Flow> flow, Runnable task) {
         Runnable start = () -> executor.execute(() -> run(flow, task));
         if (threads.tryAcquire(1)) start.run();
         else threads.acquire(requester, flow.get(), 1, DISPATCH_NANOS, false).thenRun(start);

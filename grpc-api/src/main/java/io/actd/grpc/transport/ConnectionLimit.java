@@ -1,0 +1,55 @@
+package io.actd.grpc.transport;
+
+import io.actd.actors.scheduler.Client;
+import io.netty.channel.Channel;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the connections of a port. When it is full, the address with the most connections loses its newest one, so that no client can
+ * keep the others out. Thread-safe.
+ */
+final class ConnectionLimit {
+    private final int maxConnections;
+
+    // Guarded by this.
+    private final Map<Client, SequencedSet<Channel>> byAddress = new HashMap<>();
+    private final NavigableMap<Integer, SequencedSet<Client>> byCount = new TreeMap<>();
+    private int open;
+
+    ConnectionLimit(int maxConnections) {
+        this.maxConnections = maxConnections;
+    }
+
+    /** Counts a connection until it closes. Returns the one to close, which may be the new one; null if there is room. */
+    synchronized @Nullable Channel add(Client address, Channel channel) {
+        update(address, channels -> channels.add(channel));
+        channel.closeFuture().addListener(closed -> update(address, channels -> channels.remove(channel)));
+        if (open <= maxConnections) return null;
+        var largest = byCount.lastEntry().getValue().getLast();
+        var newest = Objects.requireNonNull(byAddress.get(largest)).getLast();
+        update(largest, channels -> channels.remove(newest));
+        return newest;
+    }
+
+    private synchronized void update(Client address, Consumer<Set<Channel>> change) {
+        var channels = byAddress.computeIfAbsent(address, absent -> new LinkedHashSet<>());
+        int before = channels.size();
+        change.accept(channels);
+        open += channels.size() - before;
+        var peers = byCount.get(before);
+        if (peers != null && peers.remove(address) && peers.isEmpty()) byCount.remove(before);
+        if (channels.isEmpty()) byAddress.remove(address);
+        else
+            byCount.computeIfAbsent(channels.size(), absent -> new LinkedHashSet<>())
+                    .add(address);
+    }
+}

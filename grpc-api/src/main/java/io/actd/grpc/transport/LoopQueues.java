@@ -1,0 +1,97 @@
+package io.actd.grpc.transport;
+
+import com.typesafe.config.Config;
+import io.actd.actors.scheduler.FairQueue;
+import io.actd.actors.scheduler.Flow;
+import io.actd.actors.scheduler.MemoryQueue;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The requests that wait on one event loop: for memory, and for their turn. The loop starts a bounded number of requests before it polls
+ * its sockets again, so that a new request of another client waits for these, and not for all busy connections. Confined to the loop.
+ */
+final class LoopQueues {
+    static final int REQUESTS_PER_ITERATION = 64;
+
+    /** The responses to the requests of one turn share a system call. */
+    private static final int REQUESTS_PER_TURN = 16;
+
+    private static final int MAX_QUEUED = 4096;
+
+    /** Requests that wait for memory to receive their bodies. */
+    final MemoryQueue bodies;
+
+    /** Complete requests that wait for the memory of a call. */
+    final MemoryQueue calls;
+
+    private final EventExecutor loop;
+    private final BooleanSupplier memoryIsScarce;
+    private final FairQueue<Flow> turns = new FairQueue<>();
+    private final Map<Flow, Queue<Runnable>> requests = new HashMap<>();
+    private int queued;
+    private int started;
+    private boolean iterationScheduled;
+
+    LoopQueues(EventExecutor loop, MemoryBudgets memory, BooleanSupplier memoryIsScarce, Config config) {
+        this.loop = loop;
+        this.memoryIsScarce = memoryIsScarce;
+        Executor unlessClosed = task -> ClientConnection.execute(loop, task);
+        this.bodies = new MemoryQueue(memory.of(MemoryBudgets.Budget.REQUESTS), config, unlessClosed, Clock.system());
+        this.calls = new MemoryQueue(memory.of(MemoryBudgets.Budget.CALLS), config, unlessClosed, Clock.system());
+    }
+
+    /** Returns whether a request may start at once, and counts it if so. */
+    boolean tryStart() {
+        if (queued > 0 || started >= REQUESTS_PER_ITERATION) return false;
+        // Early enough that a loop with few requests per iteration never reaches the limit.
+        if (++started >= REQUESTS_PER_ITERATION / 2) scheduleIteration();
+        return true;
+    }
+
+    /** Starts a request in its turn. A full queue makes room by starting the next ones at once. */
+    void startLater(Flow flow, Runnable start) {
+        var ofFlow = requests.computeIfAbsent(flow, absent -> new ArrayDeque<>());
+        if (ofFlow.isEmpty()) turns.add(flow, 1, flow);
+        ofFlow.add(start);
+        scheduleIteration();
+        if (++queued > MAX_QUEUED || memoryIsScarce.getAsBoolean()) runTurn();
+    }
+
+    /** Unlike a submitted task, a scheduled one cannot run twice without a poll in between. */
+    private void scheduleIteration() {
+        if (iterationScheduled || loop.isShuttingDown()) return;
+        iterationScheduled = true;
+        loop.schedule(this::iterate, 0, TimeUnit.NANOSECONDS);
+    }
+
+    private void iterate() {
+        iterationScheduled = false;
+        started = 0;
+        while (queued > 0 && started < REQUESTS_PER_ITERATION) runTurn();
+        if (started > 0) scheduleIteration();
+    }
+
+    private void runTurn() {
+        var flow = Objects.requireNonNull(turns.poll());
+        var ofFlow = Objects.requireNonNull(requests.get(flow));
+        var batch = new ArrayList<Runnable>();
+        while (batch.size() < REQUESTS_PER_TURN && !ofFlow.isEmpty()) batch.add(ofFlow.remove());
+        if (ofFlow.isEmpty()) requests.remove(flow);
+        else turns.add(flow, 1, flow);
+        turns.charge(flow, batch.size() - 1L);
+        queued -= batch.size();
+        started += batch.size();
+        batch.forEach(Runnable::run);
+    }
+}

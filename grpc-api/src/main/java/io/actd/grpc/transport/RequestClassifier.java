@@ -1,0 +1,70 @@
+package io.actd.grpc.transport;
+
+import com.google.protobuf.Message;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.RequestProcessor;
+import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.actors.scheduler.Client;
+import io.actd.grpc.call.Metadata;
+import io.actd.grpc.rpc.FrameValidator;
+import io.actd.persistence.operation.Operation.Priority;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
+
+/** Tells from the head of a request how to queue it, and whose memory it uses. Thread-safe. */
+public final class RequestClassifier {
+    /** For a port without the API: clients are addresses, and handlers read their own bodies. */
+    public static final RequestClassifier BY_ADDRESS = new RequestClassifier();
+
+    /** @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream */
+    record Route(Priority priority, long maxBodyBytes) {}
+
+    private static final Route OTHER = new Route(Priority.NORMAL, 0);
+
+    private final Map<String, Route> routes = new HashMap<>();
+    private final Route put;
+    private final Function<Caller, Client> clients;
+
+    private RequestClassifier() {
+        this.put = OTHER;
+        this.clients = caller -> Client.at(caller.origin().address());
+    }
+
+    /** @param jsonRoutes the methods of the JSON gateway by their paths */
+    public RequestClassifier(RequestProcessor processor, Map<String, RpcMethod<?>> jsonRoutes) {
+        long maxBytes = processor.settings().limits().maxReceiveBytes();
+        this.put = new Route(Priority.NORMAL, maxBytes);
+        this.clients = processor::client;
+        for (var method : RpcMethods.all()) {
+            var name = method.descriptor();
+            add(
+                    "/" + name.getService().getFullName() + "/" + name.getName(),
+                    method,
+                    FrameValidator.PREFIX_BYTES + maxBytes);
+        }
+        jsonRoutes.forEach((path, method) -> add(path, method, maxBytes / 3 * 4)); // base64
+        for (var path : List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check"))
+            routes.put(path, new Route(Priority.STATUS, 0));
+    }
+
+    private <Q extends Message> void add(String path, RpcMethod<Q> method, long maxBodyBytes) {
+        var policy = method.operation().apply(method.prototype(), Caller.MEMBER).policy();
+        routes.put(path, new Route(policy.priority(), method.descriptor().isServerStreaming() ? 0 : maxBodyBytes));
+    }
+
+    Route route(RequestHead head) {
+        return routes.getOrDefault(head.path(), head.isPut() ? put : OTHER);
+    }
+
+    /** @param connection has the attributes of the connection */
+    Client client(HttpRequest connection, @Nullable String token) {
+        var metadata = new Metadata();
+        if (token != null) metadata.add("token", token);
+        return clients.apply(metadata.caller(connection));
+    }
+}

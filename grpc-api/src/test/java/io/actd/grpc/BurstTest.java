@@ -1,0 +1,247 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.TestServer.await;
+import static io.actd.grpc.TestServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.operation.Operation.Priority;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.StatusRequest;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Requests that need more memory than a member has wait for it. */
+@Timeout(120)
+class BurstTest {
+    private static final ByteString VALUE = bytes("v".repeat(200_000));
+    private static final PutRequest PUT =
+            PutRequest.newBuilder().setKey(bytes("k")).setValue(VALUE).build();
+    private static final RangeRequest GET =
+            RangeRequest.newBuilder().setKey(bytes("k")).build();
+
+    private final MemoryBudgets memory = MemoryBudgets.ofHeap(128 << 20).withLimit(Budget.REPLIES, 4 << 20);
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private TestServer server;
+    private TestCalls calls;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        server = TestServer.start(dir, memory);
+        calls = new TestCalls(server);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        channels.forEach(ManagedChannel::shutdownNow);
+        try {
+            for (var budget : List.of(Budget.CONNECTIONS, Budget.REQUESTS, Budget.CALLS, Budget.REPLIES))
+                await(budget + " is free", () -> used(budget) == 0);
+        } finally {
+            server.close();
+        }
+    }
+
+    private long used(Budget budget) {
+        return memory.of(budget).usedBytes();
+    }
+
+    private AutoCloseable exhaust(Budget budget) {
+        var held = memory.of(budget).reserve();
+        held.resize(2 * held.limitBytes());
+        return held;
+    }
+
+    /** Each future has the size of the responses. The client does not repeat refused streams. */
+    private List<CompletableFuture<Integer>> send(int count, int connections, String method, Message request) {
+        while (channels.size() < connections)
+            channels.add(NettyChannelBuilder.forAddress("127.0.0.1", server.port())
+                    .usePlaintext()
+                    .disableRetry()
+                    .build());
+        return IntStream.range(0, count)
+                .mapToObj(i -> send(channels.get(i % connections), method, request))
+                .toList();
+    }
+
+    private static CompletableFuture<Integer> send(ManagedChannel channel, String method, Message request) {
+        var size = new CompletableFuture<Integer>();
+        var call = channel.newCall(
+                TestServer.unary("etcdserverpb.KV/" + method, request, StatusRequest.getDefaultInstance()),
+                CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    private int bytes;
+
+                    @Override
+                    public void onMessage(StatusRequest unknownFields) {
+                        bytes += unknownFields.getSerializedSize();
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.isOk()) size.complete(bytes);
+                        else size.completeExceptionally(status.asException());
+                    }
+                },
+                new Metadata());
+        call.request(Integer.MAX_VALUE);
+        call.sendMessage(request);
+        call.halfClose();
+        return size;
+    }
+
+    private static void assertAllServed(List<CompletableFuture<Integer>> responses, int minBytes) throws Exception {
+        for (var response : responses) assertTrue(response.get() > minBytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, 1, 100000", "200, 40, 200000", "10000, 1, 256", "3000, 3, 8000"})
+    @Tag("slow")
+    void puts_areAllServed(int count, int connections, int valueBytes) throws Exception {
+        assertAllServed(
+                send(
+                        count,
+                        connections,
+                        "Put",
+                        PUT.toBuilder().setValue(VALUE.substring(0, valueBytes)).build()),
+                0);
+        assertEquals(count, calls.get("k").getKvs(0).getVersion());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Range, 200, 1, 200000", "Range, 2000, 1, 20000", "Range, 60, 5, 200000", "RangeStream, 60, 5, 200000"})
+    @Tag("slow")
+    void reads_areAllServed(String method, int count, int keys, int valueBytes) throws Exception {
+        for (int i = 0; i < keys; i++) calls.put("k".repeat(i + 1), "v".repeat(valueBytes));
+        var read = keys == 1 ? GET : GET.toBuilder().setRangeEnd(bytes("l")).build();
+        assertAllServed(send(count, 2, method, read), keys * valueBytes);
+    }
+
+    @Test
+    void noMemoryForBodies_largePutsWaitAndOtherCallsOfTheConnectionGoOn() throws Exception {
+        List<CompletableFuture<Integer>> puts;
+        try (var full = exhaust(Budget.REQUESTS)) {
+            puts = send(40, 1, "Put", PUT);
+            await("they wait", () -> used(Budget.CONNECTIONS) > 40 << 10);
+            assertAllServed(send(1, 1, "Range", GET), 0);
+            assertFalse(puts.stream().anyMatch(Future::isDone));
+        }
+        assertAllServed(puts, 0);
+        assertEquals(VALUE, calls.get("k").getKvs(0).getValue());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REQUESTS", "CALLS"})
+    void clientGoesWhileItsPutsWait_theyAreDropped(Budget budget) throws Exception {
+        try (var full = exhaust(budget)) {
+            send(3, 1, "Put", PUT);
+            await("they wait", () -> used(Budget.CONNECTIONS) > 2500);
+            channels.getFirst().shutdownNow();
+            await("they are dropped", () -> used(Budget.CONNECTIONS) == 0);
+        }
+        assertEquals(2, calls.put("other", "v").getHeader().getRevision());
+    }
+
+    @Test
+    void noMemoryForResponses_readsAndWritesWait() throws Exception {
+        calls.put(PUT);
+        var responses = new ArrayList<CompletableFuture<Integer>>();
+        try (var full = exhaust(Budget.REPLIES)) {
+            responses.addAll(send(2, 1, "Range", GET));
+            responses.addAll(send(2, 1, "Put", PUT.toBuilder().setPrevKv(true).build()));
+            await("they wait", () -> server.processor().scheduler().waiting(Priority.NORMAL) == 4);
+        }
+        assertAllServed(responses, VALUE.size());
+    }
+
+    @Test
+    void putOverHttp1_waitsUntilItsDeadline() throws Exception {
+        var json = "{\"key\":\"aw==\",\"value\":\"%s\"}".formatted("AAAA".repeat(20_000));
+        var put = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
+                .POST(HttpRequest.BodyPublishers.ofString(json));
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            Future<HttpResponse<String>> patient;
+            try (var full = exhaust(Budget.REQUESTS)) {
+                patient = http.sendAsync(put.build(), HttpResponse.BodyHandlers.ofString());
+                var late = http.send(put.header("grpc-timeout", "1m").build(), HttpResponse.BodyHandlers.ofString());
+                assertTrue(late.body().contains("too many requests"), late.body());
+                assertTrue(late.headers().firstValue("Retry-After").isPresent());
+            }
+            assertEquals(200, patient.get().statusCode());
+        }
+        assertEquals(1, calls.get("k").getKvs(0).getVersion());
+    }
+
+    @Test
+    @Tag("slow")
+    void userWithStalledUploadsOnManyConnections_doesNotDelayAnotherUserAtItsAddress() throws Exception {
+        var auth = AuthGrpc.newBlockingStub(server.channel());
+        for (var user : List.of("root", "greedy"))
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(user)
+                    .setPassword("p")
+                    .build());
+        auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                .setUser("root")
+                .setRole("root")
+                .build());
+        auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        var login = AuthenticateRequest.newBuilder().setPassword("p");
+        var greedy = auth.authenticate(login.setName("greedy").build()).getToken();
+        var root = auth.authenticate(login.setName("root").build()).getToken();
+        var head = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nAuthorization: %s\r\nContent-Length: 150000\r\n\r\n"
+                .formatted(greedy);
+        var sockets = new ArrayList<Socket>();
+        try {
+            for (int i = 0; i < 60; i++) {
+                sockets.add(new Socket("127.0.0.1", server.port()));
+                sockets.getLast().getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+            }
+            long share = memory.of(Budget.REQUESTS).limitBytes() / 8 * 7;
+            await("its share is used up", () -> used(Budget.REQUESTS) > share - 150_000);
+            server.callWith("token", root, "etcdserverpb.KV/Put", PUT, PutResponse.getDefaultInstance());
+            assertEquals(share / 150_000 * 150_000, used(Budget.REQUESTS));
+        } finally {
+            for (var socket : sockets) socket.close();
+        }
+    }
+}

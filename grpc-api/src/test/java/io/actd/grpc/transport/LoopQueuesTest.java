@@ -1,0 +1,48 @@
+package io.actd.grpc.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import io.actd.actors.scheduler.Client;
+import io.actd.actors.scheduler.Flow;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.operation.Operation;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LoopQueuesTest {
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final List<String> started = new ArrayList<>();
+    private boolean scarce;
+    private final LoopQueues queues =
+            new LoopQueues(loop.eventLoop(), MemoryBudgets.ofHeap(1 << 30), () -> scarce, ConfigFactory.load());
+
+    private void send(String user, int connections, int requests) {
+        for (int i = 0; i < requests; i++) {
+            var flow = new Flow(Operation.Priority.NORMAL, new Client(Client.Kind.USER, user), i % connections);
+            if (queues.tryStart()) started.add(user);
+            else queues.startLater(flow, () -> started.add(user));
+        }
+    }
+
+    @Test
+    void clientWithManyConnections_getsNoMoreTurnsThanAnother() {
+        send("many", 100, 2000);
+        assertEquals(LoopQueues.REQUESTS_PER_ITERATION, started.size());
+        send("one", 1, 200);
+        while (loop.runScheduledPendingTasks() >= 0) {}
+        assertEquals(2200, started.size());
+        assertEquals(LoopQueues.REQUESTS_PER_ITERATION + 400, started.lastIndexOf("one"), 32);
+        assertTrue(queues.tryStart());
+    }
+
+    @Test
+    void scarceMemory_queueDoesNotGrow() {
+        scarce = true;
+        send("many", 100, 2000);
+        assertEquals(2000, started.size());
+    }
+}
