@@ -37,6 +37,9 @@ type run struct {
 	start    time.Time
 	tasks    sync.WaitGroup
 
+	compactTo  int64 // 0 for no compaction
+	compaction sync.WaitGroup
+
 	mutex     sync.Mutex
 	latencies []time.Duration
 	failures  int
@@ -49,6 +52,7 @@ func main() {
 	source := flag.String("source", "", "local IP address of the connections")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started")
+	compact := flag.Bool("compact", false, "compact the history of earlier runs during this run")
 	flag.Parse()
 	if *name == "restart" {
 		observeRestart(strings.Split(*endpoints, ","), *clients)
@@ -67,10 +71,15 @@ func main() {
 	for i := range *clients {
 		r.clients = append(r.clients, connect(ctx, urls[i%len(urls)], *pki, *source))
 	}
+	if *compact {
+		r.compactTo = r.revision()
+	}
 	workload(r)
 	r.tasks.Wait()
+	elapsed := time.Since(r.start)
+	r.compaction.Wait()
 
-	fmt.Println(time.Since(r.start).Seconds(), r.failures)
+	fmt.Println(elapsed.Seconds(), r.failures)
 	out := bufio.NewWriter(os.Stdout)
 	for _, latency := range r.latencies {
 		fmt.Fprintln(out, latency.Microseconds())
@@ -108,6 +117,9 @@ func (r *run) begin() {
 	_, err := io.ReadAll(os.Stdin)
 	check(err)
 	r.start = time.Now()
+	if r.compactTo > 0 {
+		r.compaction.Go(func() { r.compact(r.compactTo) })
+	}
 }
 
 // repeat calls the operation in a closed loop for each client. Operations in flight at the end complete and count, so

@@ -19,7 +19,8 @@ const (
 	podCount    = 10_000
 	objectBytes = 4096
 	pageSize    = 500
-	writerCount = 50 // of background updates; divides podCount, so that each pod has one writer
+	updateRate  = 500 // background updates per second
+	writerCount = 50  // of background updates; divides podCount, so that each pod has one writer
 )
 
 var workloads = map[string]func(*run){
@@ -29,7 +30,7 @@ var workloads = map[string]func(*run){
 	"watch":           watch,
 	"consistent-read": consistentRead,
 	"update":          update,
-	"create":          create,
+	"puts":            floodPuts(500, smallBytes),
 
 	"victim":        victim,
 	"lease-objects": leaseObjects,
@@ -66,9 +67,18 @@ func prepare(r *run) {
 		})
 	}
 	r.tasks.Wait()
+	r.compact(r.revision())
+}
+
+func (r *run) revision() int64 {
 	current, err := r.clients[0].Get(r.ctx, podPrefix)
 	check(err)
-	_, err = r.clients[0].Compact(r.ctx, current.Header.Revision, clientv3.WithCompactPhysical())
+	return current.Header.Revision
+}
+
+// compact returns when the history before the revision has been removed.
+func (r *run) compact(revision int64) {
+	_, err := r.clients[0].Compact(r.ctx, revision, clientv3.WithCompactPhysical())
 	if !errors.Is(err, rpctypes.ErrCompacted) { // nothing was written since the last compaction
 		check(err)
 	}
@@ -120,7 +130,7 @@ func stream(r *run) {
 func watch(r *run) {
 	watches, pods := openWatches(r, podPrefix), loadPods(r)
 	r.begin()
-	updates := pods.updateInBackground(1000)
+	updates := pods.updateInBackground(updateRate)
 	for _, responses := range watches {
 		r.tasks.Go(func() {
 			for received := 0; received < updates; {
@@ -147,7 +157,7 @@ func watch(r *run) {
 func consistentRead(r *run) {
 	watches, pods := openWatches(r, nodePrefix), loadPods(r)
 	r.begin()
-	pods.updateInBackground(200)
+	pods.updateInBackground(updateRate)
 	r.repeat(func(client int) error {
 		current, err := r.clients[client].Get(r.ctx, nodePrefix)
 		for err == nil {
@@ -169,15 +179,6 @@ func update(r *run) {
 	pods := loadPods(r)
 	r.begin()
 	r.repeat(func(client int) error { return pods.update(client, len(r.clients)) })
-}
-
-// create writes new objects, on the condition that they do not exist.
-func create(r *run) {
-	r.begin()
-	r.repeat(func(client int) error {
-		_, err := compareAndSwap(r, client, "/registry/configmaps/default/"+rand.Text(), 0)
-		return err
-	})
 }
 
 // pods holds the mod revision of each pod, as the API server's cache does.

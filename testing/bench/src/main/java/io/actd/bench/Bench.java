@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,14 +15,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Compares actd with etcd in one run. Starts and warms up both, then runs each workload on one and on the other, for several
- * rounds. The table shows the medians and their ratios.
- */
+/** Compares actd with etcd in one run. {@code RESULTS.md} describes the method. */
 @Command(
         name = "testing/bench/run",
         mixinStandardHelpOptions = true,
-        description = "Benchmarks actd side by side with etcd.")
+        description =
+                "Benchmarks actd side by side with etcd, and replaces the measured rows in testing/bench/RESULTS.md.")
 public final class Bench implements Callable<Integer> {
     @Option(names = "--actd", description = "actd's launcher (default: ${DEFAULT-VALUE})", defaultValue = "bin/actd")
     private String actd = "";
@@ -37,34 +34,54 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--members", description = "members of each cluster (default: ${DEFAULT-VALUE})")
     private int members = 1;
 
-    @Option(names = "--seconds", description = "per workload, server and round (default: 6; with --kubernetes 2)")
+    @Option(names = "--baseline", description = "the launcher of another build of actd, which runs instead of etcd")
+    private Optional<String> baseline = Optional.empty();
+
+    @Option(
+            names = "--no-write",
+            description = "only print the results; implied by --baseline, --flag, --tls, and other than 1 or 3 members")
+    private boolean noWrite;
+
+    @Option(
+            names = "--seconds",
+            description =
+                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle and 25 for puts)")
     private Optional<Integer> secondsOption = Optional.empty();
 
-    @Option(names = "--rounds", description = "rounds of each workload (default: ${DEFAULT-VALUE})")
-    private int rounds = 3;
+    @Option(
+            names = "--rounds",
+            description =
+                    "measured rounds (default: 2; with --start 3; with --kubernetes 1, and twice as many of update)")
+    private Optional<Integer> roundsOption = Optional.empty();
 
     @Option(
             names = "--warm-up",
             description =
-                    "seconds of warm-up load per server (default: 20; with --kubernetes 5 and with --fairness 3, before each workload)")
+                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
     private Pattern only = Pattern.compile(".*");
 
-    @Option(names = "--tls", description = "with --kubernetes: use mutual TLS even for one member")
+    @Option(names = "--tls", description = "with --kubernetes: use mutual TLS on the client and peer ports")
     private boolean tls;
 
     @Option(
             names = "--flag",
-            description = "an additional flag for actd; with --etcd bin/actd the table shows what it costs")
+            description = "an additional flag for actd; with --baseline bin/actd the table shows what it costs")
     private List<String> flags = List.of();
 
     @Option(
             names = "--kubernetes",
             description =
-                    "measure the load of a Kubernetes API server instead, with etcd's Go client (needs Go); several members use mutual TLS. Without --only, rewrites the section for 1 or 3 members in testing/bench/RESULTS.md, and its chart")
+                    "measure the load of a Kubernetes API server instead, with etcd's Go client (needs Go), after a start and in the steady state")
     private boolean kubernetes;
+
+    @Option(
+            names = "--start",
+            description =
+                    "measure new members instead (needs Go). --only selects from idle (start time and RSS of one) and puts (on three)")
+    private boolean start;
 
     @Option(
             names = "--restart",
@@ -97,50 +114,62 @@ public final class Bench implements Callable<Integer> {
         ServerUnderTest.Starter startActd =
                 size -> new ServerUnderTest("actd", size, 23790, usesTls(), workDir).start(actd, flags);
         ServerUnderTest.Starter startEtcd =
-                size -> new ServerUnderTest("etcd", size, 23890, usesTls(), workDir).start(etcd, List.of());
-        if (kubernetes || restart || fairness) KubernetesBenchmark.buildGenerator();
+                size -> new ServerUnderTest(baseline.isPresent() ? "baseline" : "etcd", size, 23890, usesTls(), workDir)
+                        .start(baseline.orElse(etcd), List.of());
+        if (kubernetes || start || restart || fairness) KubernetesBenchmark.buildGenerator();
+        boolean hasSection = baseline.isEmpty() && flags.isEmpty() && !tls && (members == 1 || members == 3);
+        var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
         if (fairness) {
-            compareFairness(startActd, startEtcd);
-            return 0;
-        }
-        if (restart) {
+            compareFairness(startActd, startEtcd, results);
+        } else if (restart) {
             RestartBenchmark.compare(startActd, startEtcd, out);
-            return 0;
-        }
-        try (var ours = startActd.start(members);
-                var theirs = startEtcd.start(members)) {
-            if (kubernetes) {
-                var benchmark =
-                        new KubernetesBenchmark(workDir, warmUpOption.orElse(5), secondsOption.orElse(2), rounds);
-                report(benchmark, benchmark.compare(ours, theirs, only));
-            } else {
-                out.print(Comparison.table(compare(ours, theirs)));
+        } else if (start) {
+            var benchmark = new StartBenchmark(startActd, startEtcd);
+            if (only.matcher("idle").find())
+                results.add("start-idle", benchmark.idleMember(roundsOption.orElse(3), secondsOption.orElse(6)));
+            if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
+        } else {
+            try (var ours = startActd.start(members);
+                    var theirs = startEtcd.start(members)) {
+                if (kubernetes)
+                    new KubernetesBenchmark(workDir, members, steadyState(10, 1, 60))
+                            .compare(ours, theirs, only, results);
+                else compareRequests(ours, theirs, results);
             }
         }
+        results.print(out);
         return 0;
     }
 
-    private List<Comparison> compare(ServerUnderTest ours, ServerUnderTest theirs) throws Exception {
-        var workloads = Workloads.of(members).stream()
-                .filter(workload -> only.matcher(workload.name()).find())
-                .toList();
-        for (var target : List.of(ours, theirs)) {
-            Workloads.prepare(target);
-            for (var workload : workloads)
-                workload.run(target, Math.max(1, warmUpOption.orElse(20) / workloads.size()));
-        }
-        var rows = new ArrayList<Comparison>();
-        for (var workload : workloads) {
-            rows.add(Comparison.measure(workload.name(), ours, theirs, rounds, target -> {
-                ours.awaitIdle();
-                theirs.awaitIdle();
-                return workload.run(target, secondsOption.orElse(6));
-            }));
-        }
-        return rows;
+    /** The options, with these defaults. */
+    private SteadyState steadyState(int seconds, int rounds, int maxWarmUpSeconds) {
+        return new SteadyState(
+                secondsOption.orElse(seconds),
+                roundsOption.orElse(rounds),
+                warmUpOption.orElse(members == 1 ? maxWarmUpSeconds : 2 * maxWarmUpSeconds));
     }
 
-    private void compareFairness(ServerUnderTest.Starter startActd, ServerUnderTest.Starter startEtcd)
+    private void compareRequests(ServerUnderTest ours, ServerUnderTest theirs, ResultsFile results) throws Exception {
+        var steadyState = steadyState(5, 2, 30);
+        int seconds = steadyState.seconds();
+        Workloads.prepare(ours);
+        Workloads.prepare(theirs);
+        for (var workload : Workloads.of(members)) {
+            if (!only.matcher(workload.name()).find()) continue;
+            var row = steadyState.compare(
+                    workload.name(), () -> round(workload, ours, seconds), () -> round(workload, theirs, seconds));
+            results.add("requests-" + members, row.table());
+        }
+    }
+
+    private static Sample round(Workload workload, ServerUnderTest target, int seconds) throws Exception {
+        var sample = workload.run(target, seconds).print(workload.name(), target.name);
+        target.usage().awaitIdle();
+        return sample;
+    }
+
+    private void compareFairness(
+            ServerUnderTest.Starter startActd, ServerUnderTest.Starter startEtcd, ResultsFile results)
             throws IOException, InterruptedException {
         var benchmark = new FairnessBenchmark(warmUpOption.orElse(3), secondsOption.orElse(6), only);
         var report = new FairnessReport(
@@ -155,27 +184,10 @@ public final class Bench implements Callable<Integer> {
                 benchmark.warmUpSeconds(),
                 report.tables());
         out.print(section);
-        if (report.isComplete() && flags.isEmpty()) ResultsFile.replaceSection(Path.of(""), "fairness", section);
+        if (report.isComplete()) results.replace("fairness", section);
     }
 
     private boolean usesTls() {
-        return kubernetes && (tls || members > 1);
-    }
-
-    private void report(KubernetesBenchmark benchmark, List<Comparison> rows) throws IOException {
-        var conditions = String.format(
-                Locale.ROOT,
-                "Measured on %s with %d cores, %s. Each server had %d s of warm-up for each workload; medians of %d rounds of %d s.%s",
-                LocalDate.now(ZoneOffset.UTC),
-                Runtime.getRuntime().availableProcessors(),
-                usesTls() ? "with mutual TLS" : "without TLS",
-                benchmark.warmUpSeconds(),
-                benchmark.rounds(),
-                benchmark.seconds(),
-                flags.isEmpty() ? "" : " actd ran with `" + String.join(" ", flags) + "`.");
-        var report = new KubernetesReport(members, conditions, rows);
-        out.println(conditions + "\n\n" + Comparison.table(rows));
-        if (rows.size() == KubernetesBenchmark.LOADS.size() && (members == 1 || members == 3))
-            report.write(Path.of(""));
+        return kubernetes && tls;
     }
 }

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 
 /** Draws a bar chart as SVG. */
 final class Chart {
@@ -18,24 +17,25 @@ final class Chart {
 
     private Chart() {}
 
-    /** Draws a bar for each workload's CPU time and rate, relative to etcd's. */
-    static String ratios(List<Comparison> workloads) {
+    /** Draws each workload's CPU time and memory, relative to etcd's. Both tables have the same workloads. */
+    static String ratios(Table steady, Table first) {
         var chart = new Chart();
+        var workloads = steady.column("workload");
+        chart.add("<text x='890' y='20' text-anchor='end'>lower is better</text>");
         chart.add("<g transform='translate(0 %d)'>", MARGIN + 10);
         for (int i = 0; i < workloads.size(); i++) {
-            chart.add(
-                    "<text x='210' y='%d' text-anchor='end'>%s</text>",
-                    i * BAR_PITCH + 18, workloads.get(i).workload());
+            chart.add("<text x='170' y='%d' text-anchor='end'>%s</text>", i * BAR_PITCH + 18, workloads.get(i));
         }
-        chart.bars(220, "server CPU time per operation (lower is better)", workloads, Sample::cpuMicrosPerOp);
-        chart.bars(560, "operations per second (higher is better)", workloads, Sample::perSecond);
+        chart.bars(180, "CPU per operation, steady state", steady.column(Comparison.CPU));
+        chart.bars(420, "CPU per operation, after a start", first.column(Comparison.CPU));
+        chart.bars(660, "peak RSS, steady state", steady.column(Comparison.RSS));
         chart.add("</g>");
         return chart.svg(900, MARGIN + 35 + workloads.size() * BAR_PITCH);
     }
 
-    private void bars(int left, String title, List<Comparison> workloads, ToDoubleFunction<Sample> figure) {
-        var ratios = workloads.stream().mapToDouble(row -> row.ratio(figure)).toArray();
-        double unit = 270 / Arrays.stream(ratios).reduce(1, Math::max);
+    private void bars(int left, String title, List<String> cells) {
+        var ratios = cells.stream().mapToDouble(Comparison::ratio).toArray();
+        double unit = 180 / Arrays.stream(ratios).reduce(1, Math::max);
         int height = ratios.length * BAR_PITCH;
         add("<g transform='translate(%d 0)' text-anchor='start'>", left);
         add("<text y='-12' font-weight='bold'>%s</text>", title);

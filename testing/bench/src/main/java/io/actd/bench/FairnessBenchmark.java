@@ -86,7 +86,7 @@ record FairnessBenchmark(int warmUpSeconds, int seconds, Pattern only) {
     }
 
     private static Leases holdLeases(ServerUnderTest target) throws IOException, InterruptedException {
-        target.awaitIdle();
+        target.usage().awaitIdle();
         var holder = start(target, Members.LEADER, "leases", 1, "-seconds=" + HOLD_SECONDS);
         holder.getOutputStream().close();
         var lines = output(holder);
@@ -112,6 +112,6 @@ record FairnessBenchmark(int warmUpSeconds, int seconds, Pattern only) {
     }
 
     private static Sample sample(List<String> lines) {
-        return KubernetesBenchmark.parse(lines, 0, 0);
+        return KubernetesBenchmark.parse(lines, ResourceUsage.Totals.NONE);
     }
 }

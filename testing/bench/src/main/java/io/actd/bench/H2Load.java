@@ -107,7 +107,7 @@ record H2Load(
     public Sample run(ServerUnderTest target, int seconds) throws IOException, InterruptedException {
         var dir = target.newDirectory();
         var body = Files.write(dir.resolve("request"), json ? jsonBody() : grpcBody());
-        double cpuBefore = target.cpuSeconds();
+        var usage = target.usage();
         long revisionBefore = Workloads.advanceRevision(target);
         var ports = target.ports(members);
         var loads = new ArrayList<Process>();
@@ -149,18 +149,19 @@ record H2Load(
                     .filter(response -> response.sentMicros >= from)
                     .forEach(response -> micros.add(response.latencyMicros));
         }
-        double cpu = target.cpuSeconds() - cpuBefore;
+        var used = usage.totals();
         if (request instanceof PutRequest) {
             // The revision may have grown by more, because the last requests may have been applied after h2load stopped
             // waiting.
             failed += Math.max(0, succeeded - (Workloads.advanceRevision(target) - 1 - revisionBefore));
+            Workloads.compact(target); // or the server with the longer warm-up would have more history
         }
         int measured = perSecond > 0 ? seconds - 1 : seconds;
         return Sample.of(
                 micros.stream().mapToLong(Long::longValue).toArray(),
                 measured,
-                cpu * measured / seconds,
-                target.residentMib(),
+                new ResourceUsage.Totals(
+                        used.cpuSeconds() * measured / seconds, used.compilerShare(), used.peakResidentMib()),
                 failed);
     }
 }

@@ -6,32 +6,35 @@ import static java.util.stream.Collectors.joining;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
  * The requests of a Kubernetes API server, sent through etcd's Go client by {@code testing/bench/kubernetes-load}.
  *
+ * <p>The members restart for each workload. Its first round is reported by itself, and also begins the warm-up.
+ *
  * @param pki the directory of the certificates for mutual TLS
- * @param warmUpSeconds for each workload and server
  */
-record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds) {
+record KubernetesBenchmark(Path pki, int members, SteadyState steadyState) {
     private static final Path GENERATOR = Path.of("target/kubernetes-load").toAbsolutePath();
-    private static final Load PREPARE = new Load("prepare", "prepare", 16);
+    private static final int CLIENTS = 32;
+    private static final Load PREPARE = new Load("prepare", "prepare", false, 1);
 
-    /** Create is last, because it makes the store larger. */
-    static final List<Load> LOADS = List.of(
-            new Load("list in pages of 500", "list", 64),
-            new Load("RangeStream, 8 clients", "stream", 8),
-            new Load("RangeStream, 32 clients", "stream", 32),
-            new Load("32 watchers, 1 000 updates/s", "watch", 32),
-            new Load("consistent read from the cache", "consistent-read", 64),
-            new Load("update by compare-and-swap", "update", 64),
-            new Load("create", "create", 64));
+    /** Those that write most are last, because they make the files larger. */
+    private static final List<Load> LOADS = List.of(
+            new Load("list in pages", "list", false, 1),
+            new Load("RangeStream", "stream", false, 1),
+            new Load("consistent read", "consistent-read", true, 1),
+            new Load("watch event with prev_kv", "watch", true, 1),
+            new Load("update", "update", true, 2));
 
-    /** A row of the table, and the generator's options for it. */
-    record Load(String name, String workload, int clients) {}
+    /**
+     * A row of the tables, and the generator's workload for it.
+     *
+     * @param roundsFactor multiplies the number of rounds, if their cost varies with the store's background work
+     */
+    private record Load(String name, String workload, boolean writes, int roundsFactor) {}
 
     /** Builds the generator if it has changed. The options are those of {@code get-etcd}, to share Go's build cache. */
     static void buildGenerator() throws IOException, InterruptedException {
@@ -52,43 +55,65 @@ record KubernetesBenchmark(Path pki, int warmUpSeconds, int seconds, int rounds)
         return generator.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 
-    List<Comparison> compare(ServerUnderTest ours, ServerUnderTest theirs, Pattern only) throws Exception {
-        var rows = new ArrayList<Comparison>();
+    void compare(ServerUnderTest ours, ServerUnderTest theirs, Pattern only, ResultsFile results) throws Exception {
+        int seconds = steadyState.seconds();
         for (var load : LOADS) {
             if (!only.matcher(load.name()).find()) continue;
-            for (var target : List.of(ours, theirs)) {
-                run(PREPARE, target, 0);
-                if (warmUpSeconds > 0) run(load, target, warmUpSeconds);
-            }
-            rows.add(Comparison.measure(load.name(), ours, theirs, rounds, target -> run(load, target, seconds)));
+            var first = new Comparison(load.name(), firstRound(load, ours), firstRound(load, theirs), seconds + " s");
+            var steady = new SteadyState(
+                            seconds, steadyState.rounds() * load.roundsFactor(), steadyState.maxWarmUpSeconds())
+                    .compare(load.name(), () -> laterRound(load, ours), () -> laterRound(load, theirs));
+            results.add("kubernetes-" + members + "-steady", steady.table());
+            results.add("kubernetes-" + members + "-first", first.table());
+            if (members == 1) results.drawChart();
         }
-        return rows;
     }
 
-    private Sample run(Load load, ServerUnderTest target, int runSeconds) throws IOException, InterruptedException {
-        var generator = startGenerator(
+    private Sample firstRound(Load load, ServerUnderTest target) throws IOException, InterruptedException {
+        measure(start(PREPARE, target, false), target, true);
+        target.restartAll();
+        return measure(start(load, target, false), target, false).print(load.name() + " after a start", target.name);
+    }
+
+    /** Compacts the writes of the previous round meanwhile. */
+    private Sample laterRound(Load load, ServerUnderTest target) throws IOException, InterruptedException {
+        return measure(start(load, target, load.writes()), target, true).print(load.name(), target.name);
+    }
+
+    private Process start(Load load, ServerUnderTest target, boolean compact) throws IOException {
+        return startGenerator(
                 target,
                 ServerUnderTest.Members.ALL,
                 load.workload(),
-                load.clients(),
+                CLIENTS,
                 "-pki=" + (target.tls ? pki : ""),
-                "-seconds=" + runSeconds);
+                "-seconds=" + steadyState.seconds(),
+                "-compact=" + compact);
+    }
+
+    /**
+     * Runs a generator's load, and then waits until the server is idle, so that it does not slow down the other.
+     *
+     * @param untilIdle whether the work after the last response counts
+     */
+    static Sample measure(Process generator, ServerUnderTest target, boolean untilIdle)
+            throws IOException, InterruptedException {
         try (BufferedReader output = generator.inputReader(UTF_8)) {
             output.readLine(); // the clients are connected
-            double cpuBefore = target.cpuSeconds();
+            var usage = target.usage();
             generator.getOutputStream().close();
             var lines = output.lines().toList();
-            if (generator.waitFor() != 0) throw new IOException(load.name() + " failed on " + target.name);
-            long residentMib = target.residentMib();
-            target.awaitIdle(); // deferred work counts for this server, and must not slow down the other
-            return parse(lines, target.cpuSeconds() - cpuBefore, residentMib);
+            if (generator.waitFor() != 0) throw new IOException("the load generator failed on " + target.name);
+            var underLoad = usage.totals();
+            usage.awaitIdle();
+            return parse(lines, untilIdle ? usage.totals() : underLoad);
         }
     }
 
     /** Reads the generator's result: the elapsed seconds and the failures, then one latency in microseconds per line. */
-    static Sample parse(List<String> lines, double cpuSeconds, long residentMib) {
+    static Sample parse(List<String> lines, ResourceUsage.Totals used) {
         var totals = lines.getFirst().split(" ", -1);
         var micros = lines.stream().skip(1).mapToLong(Long::parseLong).toArray();
-        return Sample.of(micros, Double.parseDouble(totals[0]), cpuSeconds, residentMib, Long.parseLong(totals[1]));
+        return Sample.of(micros, Double.parseDouble(totals[0]), used, Long.parseLong(totals[1]));
     }
 }

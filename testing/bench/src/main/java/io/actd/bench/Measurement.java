@@ -39,12 +39,11 @@ final class Measurement implements AutoCloseable {
     }
 
     Sample run(int seconds, Load load) throws Exception {
-        double cpuBefore = target.cpuSeconds();
+        var usage = target.usage();
         long startNanos = System.nanoTime();
         long failed = load.runUntil(startNanos + seconds * 1_000_000_000L);
         double elapsed = (System.nanoTime() - startNanos) / 1e9;
-        double cpu = target.cpuSeconds() - cpuBefore;
-        return Sample.of(micros.build().toArray(), elapsed, cpu, target.residentMib(), failed);
+        return Sample.of(micros.build().toArray(), elapsed, usage.totals(), failed);
     }
 
     @Override

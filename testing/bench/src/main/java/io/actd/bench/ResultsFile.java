@@ -1,21 +1,67 @@
 package io.actd.bench;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** {@code RESULTS.md}, whose generated sections lie between two HTML comments. */
+/**
+ * {@code RESULTS.md}, whose generated sections lie between two HTML comments, and its chart. Each row is written when it
+ * has been measured, so an interrupted run keeps its results.
+ */
 final class ResultsFile {
-    private ResultsFile() {}
+    private final Path root;
+    private final Path file;
+    private final boolean writes;
+    private final Map<String, Table> added = new LinkedHashMap<>();
 
-    /** Replaces the text between a section's markers, in the source tree at {@code root}. */
-    static void replaceSection(Path root, String name, String section) throws IOException {
-        var results = root.resolve("testing/bench/RESULTS.md");
-        var text = Files.readString(results);
-        var marker = "<!-- " + name + " -->\n";
-        int start = text.indexOf(marker);
-        int end = text.indexOf("<!-- /" + name + " -->");
-        if (start < 0 || end < start) throw new IOException(results + " has no section " + name);
-        Files.writeString(results, text.substring(0, start) + marker + section + text.substring(end));
+    /**
+     * @param root of the source tree
+     * @param writes false to leave the files as they are
+     */
+    ResultsFile(Path root, boolean writes) {
+        this.root = root;
+        this.file = root.resolve("testing/bench/RESULTS.md");
+        this.writes = writes;
+    }
+
+    /** Merges rows into the table of a section. */
+    void add(String section, Table rows) throws IOException {
+        added.merge(section, rows, Table::merge);
+        if (writes) replace(section, "\n" + table(section).merge(rows).markdown() + "\n");
+    }
+
+    /** Replaces the text between a section's markers. */
+    void replace(String section, String text) throws IOException {
+        if (writes) Files.writeString(file, find(section).replaceFirst(Matcher.quoteReplacement(text)));
+    }
+
+    /** Draws the Kubernetes load on one member, including the rows of earlier runs. */
+    void drawChart() throws IOException {
+        if (!writes) return;
+        var directory = Files.createDirectories(root.resolve("docs/benchmarks"));
+        Files.writeString(
+                directory.resolve("kubernetes-1.svg"),
+                Chart.ratios(table("kubernetes-1-steady"), table("kubernetes-1-first")));
+    }
+
+    /** Prints the rows of this run. */
+    void print(PrintStream out) {
+        added.forEach((section, table) -> out.print("\n" + section + "\n\n" + table.markdown()));
+    }
+
+    private Table table(String section) throws IOException {
+        return Table.parse(find(section).group());
+    }
+
+    private Matcher find(String section) throws IOException {
+        var between = Pattern.compile("(?s)(?<=<!-- " + section + " -->\n).*(?=<!-- /" + section + " -->)");
+        var matcher = between.matcher(Files.readString(file));
+        if (!matcher.find()) throw new IOException(file + " has no section " + section);
+        return matcher;
     }
 }

@@ -40,6 +40,7 @@ final class ServerUnderTest implements AutoCloseable {
     private final Path workDir;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
+    private long startMillis;
 
     ServerUnderTest(String name, int members, int firstPort, boolean tls, Path workDir) throws IOException {
         this.name = name;
@@ -50,7 +51,7 @@ final class ServerUnderTest implements AutoCloseable {
         this.dataDir = Files.createTempDirectory(workDir, name);
     }
 
-    /** Starts the members with additional flags, waits until all serve, and reports the time and memory that this took. */
+    /** Starts the members with additional flags, waits until all serve, and reports the time that this took. */
     ServerUnderTest start(String command, List<String> flags) throws IOException, InterruptedException {
         var cluster = clientPorts.stream()
                 .map(port -> name + port + "=" + url(port + 1))
@@ -67,9 +68,17 @@ final class ServerUnderTest implements AutoCloseable {
             processes.add(new ExternalMember(line, Map.of(), workDir.resolve(name + port + ".log")));
         }
         for (int member = 0; member < processes.size(); member++) awaitServing(member);
-        long millis = (System.nanoTime() - startNanos) / 1_000_000;
-        System.err.printf("%s serves after %d ms, with an RSS of %d MiB%n", name, millis, residentMib());
+        startMillis = (System.nanoTime() - startNanos) / 1_000_000;
+        System.err.printf("%s serves after %d ms%s%n", name, startMillis, usesAotCache() ? ", with an AOT cache" : "");
         return this;
+    }
+
+    /** Stops all members with SIGTERM, starts them again, and waits until they serve. */
+    void restartAll() {
+        processes.forEach(process -> process.signal("TERM"));
+        processes.forEach(ExternalMember::awaitExit);
+        processes.forEach(ExternalMember::relaunch);
+        for (int member = 0; member < processes.size(); member++) awaitServing(member);
     }
 
     /** Stops one member with SIGTERM, starts it again, and waits until it serves. */
@@ -172,31 +181,21 @@ final class ServerUnderTest implements AutoCloseable {
         ALL
     }
 
-    /** The CPU time of all members, in seconds. */
-    double cpuSeconds() {
-        return processes.stream()
-                .map(process -> ProcessHandle.of(process.pid()).orElseThrow().info())
-                .mapToDouble(info -> info.totalCpuDuration().orElseThrow().toMillis() / 1e3)
-                .sum();
+    /** Begins to measure the members' CPU time and memory. */
+    ResourceUsage usage() throws IOException {
+        return new ResourceUsage(processes.stream()
+                .map(process -> Path.of("/proc/" + process.pid()))
+                .toList());
     }
 
-    /** Waits until the members together use at most a fifth of a core, or for five seconds. */
-    void awaitIdle() throws InterruptedException {
-        for (int attempt = 0; attempt < 50; attempt++) {
-            double before = cpuSeconds();
-            Thread.sleep(100);
-            if (cpuSeconds() - before < 0.025) return; // the clock ticks every 0.01 s
-        }
+    /** The time from the first launch of the members until all served. */
+    long startMillis() {
+        return startMillis;
     }
 
-    /** The resident memory of the largest member in MiB. */
-    long residentMib() throws IOException {
-        long kib = 0;
-        for (var process : processes) {
-            for (var line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")))
-                if (line.startsWith("VmRSS:")) kib = Math.max(kib, Long.parseLong(line.replaceAll("\\D", "")));
-        }
-        return kib / 1024;
+    boolean usesAotCache() throws IOException {
+        var command = Files.readString(Path.of("/proc/" + processes.getFirst().pid(), "cmdline"));
+        return command.contains("-XX:AOTCache=") || command.contains("-XX:SharedArchiveFile=");
     }
 
     @Override

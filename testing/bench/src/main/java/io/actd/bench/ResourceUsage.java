@@ -1,0 +1,92 @@
+package io.actd.bench;
+
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** The CPU time and memory of a server's members since this object was created, from Linux' {@code /proc}; see proc(5). */
+final class ResourceUsage {
+    private static final Pattern COMPILER_THREAD = Pattern.compile("\\(C[12] Compiler");
+    private static final double TICKS_PER_SECOND = 100;
+
+    private final List<Path> processes;
+    private final long ticksBefore;
+    private final Map<Path, Long> compilerTicksBefore;
+
+    /** @param processes the members' directories in {@code /proc} */
+    ResourceUsage(List<Path> processes) throws IOException {
+        this.processes = processes;
+        this.ticksBefore = ticks();
+        this.compilerTicksBefore = compilerTicks();
+        for (var process : processes) Files.writeString(process.resolve("clear_refs"), "5"); // resets the peak RSS
+    }
+
+    /** What the members have used: the CPU time of all, the JIT compiler's part of it, and the largest peak RSS. */
+    record Totals(double cpuSeconds, double compilerShare, long peakResidentMib) {
+        static final Totals NONE = new Totals(0, 0, 0);
+    }
+
+    Totals totals() throws IOException {
+        // By thread, because the JVM ends surplus compiler threads when they are idle.
+        double compiler = compilerTicks().entrySet().stream()
+                .mapToLong(thread -> thread.getValue() - compilerTicksBefore.getOrDefault(thread.getKey(), 0L))
+                .sum();
+        long all = ticks() - ticksBefore;
+        return new Totals(all / TICKS_PER_SECOND, compiler / Math.max(1, all), largestMib("VmHWM:"));
+    }
+
+    /** The current RSS of the largest member. */
+    long residentMib() throws IOException {
+        return largestMib("VmRSS:");
+    }
+
+    /** Waits until the members together use at most a fifth of a core, or for five seconds. */
+    void awaitIdle() throws IOException, InterruptedException {
+        for (int attempt = 0; attempt < 20; attempt++) {
+            long before = ticks();
+            Thread.sleep(250); // background work pauses between its steps
+            if (ticks() - before <= 5) return;
+        }
+    }
+
+    private long ticks() throws IOException {
+        long ticks = 0;
+        for (var process : processes) ticks += ticks(Files.readString(process.resolve("stat")));
+        return ticks;
+    }
+
+    /** The sum of utime and stime. They follow the name, which may contain spaces and parentheses. */
+    private static long ticks(String stat) {
+        var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+    }
+
+    private Map<Path, Long> compilerTicks() throws IOException {
+        var ticks = new HashMap<Path, Long>();
+        for (var process : processes) {
+            for (var thread : MoreFiles.listFiles(process.resolve("task"))) {
+                try {
+                    var stat = Files.readString(thread.resolve("stat"));
+                    if (COMPILER_THREAD.matcher(stat).find()) ticks.put(thread, ticks(stat));
+                } catch (IOException e) {
+                    if (Files.exists(thread)) throw e;
+                }
+            }
+        }
+        return ticks;
+    }
+
+    private long largestMib(String field) throws IOException {
+        long kib = 0;
+        for (var process : processes) {
+            for (var line : Files.readAllLines(process.resolve("status")))
+                if (line.startsWith(field)) kib = Math.max(kib, Long.parseLong(line.replaceAll("\\D", "")));
+        }
+        return kib / 1024;
+    }
+}

@@ -1,0 +1,59 @@
+package io.actd.bench;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+
+/** New members, with empty data directories. */
+record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd) {
+    private static final int CONNECTIONS = 50;
+
+    /** The means of the time until one member accepts a Put, and of its RSS after {@code seconds} without requests. */
+    Table idleMember(int rounds, int seconds) throws IOException, InterruptedException {
+        var our = new Starts();
+        var their = new Starts();
+        boolean cached = false;
+        for (int round = 0; round < rounds; round++) {
+            try (var ours = actd.start(1)) {
+                ours.usage().awaitIdle();
+                try (var theirs = etcd.start(1)) {
+                    Thread.sleep(Duration.ofSeconds(seconds));
+                    our.add(ours);
+                    their.add(theirs);
+                    cached = ours.usesAotCache();
+                }
+            }
+        }
+        return Table.of(
+                List.of("one member", "ms until it serves", "idle RSS MiB", "measured"),
+                List.of(
+                        cached ? "with an AOT cache" : "without an AOT cache",
+                        Comparison.cell(our.millis.getAverage(), their.millis.getAverage()),
+                        Comparison.cell(our.residentMib.getAverage(), their.residentMib.getAverage()),
+                        Comparison.dated(rounds + " starts, idle for " + seconds + " s")));
+    }
+
+    private static final class Starts {
+        final LongSummaryStatistics millis = new LongSummaryStatistics();
+        final LongSummaryStatistics residentMib = new LongSummaryStatistics();
+
+        void add(ServerUnderTest target) throws IOException {
+            millis.accept(target.startMillis());
+            residentMib.accept(target.usage().residentMib());
+        }
+    }
+
+    /** Puts on three members, from the moment when all serve. */
+    Table firstPuts(int seconds) throws IOException, InterruptedException {
+        return new Comparison("Put, 500 clients", puts(actd, seconds), puts(etcd, seconds), seconds + " s").table();
+    }
+
+    private static Sample puts(ServerUnderTest.Starter starter, int seconds) throws IOException, InterruptedException {
+        try (var target = starter.start(3)) {
+            var generator = KubernetesBenchmark.startGenerator(
+                    target, ServerUnderTest.Members.ALL, "puts", CONNECTIONS, "-seconds=" + seconds);
+            return KubernetesBenchmark.measure(generator, target, false);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.actd.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ResultsTest {
+    private final Sample ours = KubernetesBenchmark.parse(
+            List.of("0.5 0", "3000", "1000", "2000"), new ResourceUsage.Totals(0.003, 0.04, 150));
+    private final Sample theirs =
+            KubernetesBenchmark.parse(List.of("1 7", "6000", "4000"), new ResourceUsage.Totals(0.008, 0, 300));
+    private final Sample cold = new Sample(1, 1, 1, 8000, 0.05, 100, 0);
+
+    @TempDir
+    Path root;
+
+    @Test
+    void generatorOutput_becomesFiguresAndRatios() {
+        var text = row("update", ours).markdown();
+        assertTrue(
+                text.contains(
+                        "| update | 6.0 / 2.0 = **3.00** | 1000 / 4000 = **0.25** | 3.0 / 6.0 = **0.50** | 150 / 300 = **0.50** | 0 / 7 | 4.0 |"),
+                text);
+    }
+
+    @Test
+    void severalRounds_giveTheCpuTimeOfAllOperationsAndThePeak() {
+        var rounds = List.of(new Sample(30, 1, 10, 100, 0, 500, 1), new Sample(10, 3, 30, 300, 0.5, 200, 2));
+        assertEquals(new Sample(20, 2, 20, 150, 0.25, 500, 3), Sample.combine(rounds));
+    }
+
+    @Test
+    void compilerBecomesIdle_onlyLaterRoundsCount() throws Exception {
+        var row = new SteadyState(10, 2, 60)
+                .compare(
+                        "update",
+                        List.of(cold, cold, cold, ours, ours).iterator()::next,
+                        List.of(theirs, theirs).iterator()::next);
+        assertEquals("20 s after 30 s", row.conditions());
+        assertEquals(1000, row.ours().cpuMicrosPerOp());
+    }
+
+    @Test
+    void compilerStaysBusy_rowSaysSo() throws Exception {
+        var row = new SteadyState(10, 1, 60).compare("update", () -> cold, () -> theirs);
+        assertEquals("10 s after 60 s, **not steady**", row.conditions());
+    }
+
+    @Test
+    void selectedRow_replacesOnlyItselfInTableAndChart() throws Exception {
+        var file = Files.createDirectories(root.resolve("testing/bench")).resolve("RESULTS.md");
+        var list = row("list", theirs);
+        var update = row("update", ours);
+        var before = "# Results\n<!-- kubernetes-1-steady -->\n\n";
+        var old = row("update", cold).merge(list).markdown();
+        var after = "\n<!-- /kubernetes-1-steady -->\n<!-- kubernetes-1-first -->\n" + old
+                + "<!-- /kubernetes-1-first -->\n";
+        Files.writeString(file, before + old + after);
+
+        var results = new ResultsFile(root, true);
+        results.add("kubernetes-1-steady", update);
+        results.drawChart();
+        new ResultsFile(root, false).add("kubernetes-1-steady", row("list", cold));
+
+        assertEquals(
+                before + update.markdown() + list.markdown().lines().toList().getLast() + "\n" + after,
+                Files.readString(file));
+        var chart = Files.readString(root.resolve("docs/benchmarks/kubernetes-1.svg"));
+        for (var label : List.of(">list<", ">0.25×<", ">2.00×<", ">0.50×<")) assertTrue(chart.contains(label), chart);
+    }
+
+    private Table row(String workload, Sample sample) {
+        return new Comparison(workload, sample, theirs, "10 s").table();
+    }
+}
