@@ -20,6 +20,7 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +109,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void malformedChunkedFrames_failOnlyTheCall() throws Exception {
         var path = "/etcdserverpb.KV/Put";
         assertEquals(

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +113,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void longRange_isOneValue() throws Exception {
         var value = ByteString.copyFrom(new byte[100_000]);
         for (int i = 0; i < 25; i++) put("long" + (char) ('a' + i), value);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class LongRangeCallTest {
     }
 
     @Test
+    @Tag("slow")
     void clientDisconnectsMidway_doesNotBlockCompaction(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir)) {
             var calls = new TestCalls(server);

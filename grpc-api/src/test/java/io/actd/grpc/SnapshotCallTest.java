@@ -33,6 +33,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class SnapshotCallTest {
     }
 
     @Test
+    @Tag("slow")
     void serverStopsDuringSnapshot_finishesIt() throws Exception {
         try (var server = TestServer.start(directory.resolve("member"))) {
             var put = PutRequest.newBuilder().setKey(bytes("k")).setValue(ByteString.copyFrom(new byte[1 << 20]));
@@ -124,6 +126,7 @@ class SnapshotCallTest {
 
     /** Its length is announced before it is read; so keys written or compacted meanwhile must not change it. */
     @Test
+    @Tag("slow")
     void concurrentWritesAndCompactions_snapshotIsIntact() throws Exception {
         try (var server = TestServer.start(directory.resolve("member"))) {
             var calls = new TestCalls(server);

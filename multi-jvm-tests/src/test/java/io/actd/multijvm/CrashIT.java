@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -55,18 +56,34 @@ class CrashIT {
         }
     }
 
+    @Test
+    void killedOnce_losesNoWrite() {
+        checkUnderLoad((server, load) -> {
+            load.allowLeaseExpiryDelay(Duration.ofMinutes(5)); // other tests run at the same time
+            load.awaitWrites(700);
+            kill(server.process());
+            server.process().restart();
+            load.awaitWrites(300);
+        });
+    }
+
     // spec P-8, R-9, W-30, track record D2
     @Tag("soak")
     @Test
     void killedUnderLoad_losesNothingAndRepeatsNothing() {
+        checkUnderLoad(this::killRepeatedly);
+    }
+
+    private void checkUnderLoad(BiConsumer<SingleMember, Load> faults) {
         SingleMember server = new SingleMember(servers.start());
         Load load = Load.start(List.of(server), new HistoryRecorder(), SEED).addConcurrentRequests(IN_FLIGHT);
         boolean passed = false;
         try {
-            killRepeatedly(server, load);
+            faults.accept(server, load);
             checkHistory(server, load);
             passed = true;
         } finally {
+            if (!passed) load.abandon();
             TestCounters.addRun(passed, load.recorder().count());
             TestCounters.add("killed", kills);
         }

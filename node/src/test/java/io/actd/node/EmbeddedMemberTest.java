@@ -128,6 +128,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void rocksDbMemberRestarts_keepsKeysAndRejectsLevelDb() throws Exception {
         var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
@@ -163,6 +164,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void separateHttpUrls_clientUrlsServeOnlyGrpc() throws Exception { // spec operations.md §7.1
         var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));

@@ -87,6 +87,7 @@ class PeerAddressesTest {
     }
 
     @Test
+    @Tag("slow")
     void aliasedProxiedAndDeadPeerUrls_clusterServes() throws Exception {
         try (var proxy = new TcpProxy(url("http", 1))) {
             configure("http://localhost:" + ports[0], "http://127.0.0.1:1," + proxy.url());
@@ -98,6 +99,7 @@ class PeerAddressesTest {
     }
 
     @Test
+    @Tag("slow")
     void arteryCannotBind_theClusterServes() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             overrides = ConfigFactory.parseMap(Map.of("pekko.remote.artery.bind.port", taken.getLocalPort()));

@@ -28,6 +28,7 @@ class ActorFailureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"watch-hub", "lessor", "forwarder", "publisher", "auto-compactor"})
+    @Tag("slow")
     void restartableActorThrows_memberKeepsServing(String actor) {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var member = cluster.member(1);

@@ -77,6 +77,7 @@ class ClusterLeaseTest {
     }
 
     @Test
+    @Tag("slow")
     void manyKeepAlivesThroughFollower_travelInBatches() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();

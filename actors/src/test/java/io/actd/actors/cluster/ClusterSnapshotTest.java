@@ -296,6 +296,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void writesAndCompactionDuringTransfer_followerCatchesUp() { // D4
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
@@ -317,6 +318,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void leasesChangedDuringPartition_areServedOnceFollowerLeads() { // D9, spec L-6
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();

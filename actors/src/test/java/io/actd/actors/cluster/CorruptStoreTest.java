@@ -68,6 +68,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void corruptLeaderWithoutWrites_transfersLeadershipAndIsRepaired() {
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
             ok(cluster.leader().put("k", "v"));
@@ -84,6 +85,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void restartBeforeRepair_staysCorruptUntilRepaired() {
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
             ok(cluster.leader().put("k", "v"));
@@ -142,6 +144,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void corruptStoreAtStart_isReplacedBeforeServing() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
             ok(cluster.leader().put("k", "v"));

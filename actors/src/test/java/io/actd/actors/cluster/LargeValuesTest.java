@@ -29,6 +29,7 @@ class LargeValuesTest {
 
     /** Without the rejection their clients would wait for the request timeout. */
     @Test
+    @Tag("slow")
     void leaderIsOverloaded_forwardedProposalsAreRejected() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var reported = new AtomicInteger();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class LeadershipTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void stoppingLeader_avoidsRestartedAndLaggingVotersAndKeepsServing() {
         try (var cluster = TestCluster.ofThree(dir, ELECTION_TIMEOUT)) {
             var first = cluster.leader();

@@ -24,6 +24,7 @@ import io.actd.protocol.api.MemberPromoteRequest;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +117,7 @@ class LostDiskTest {
 
     /** The incarnation differs, as after {@code --force-new-cluster} or a restore on one member. */
     @Test
+    @Tag("slow")
     void memberOfAnotherIncarnation_rejectsPeersAndStaysUnready() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 1024)) {
             var stranger = cluster.member(LOST);

@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class ActdctlTest {
 
     /** The values are longer than the flow-control windows of both sides. */
     @Test
+    @Tag("slow")
     void largeValues_roundTrip() {
         var value = "0123456789".repeat(100_000);
         assertEquals("OK\n", tool.runWith(value, "put", "long").out());

@@ -94,6 +94,7 @@ class ConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void failedHandshake_namesTheMissingFlag() {
         assertFails("specify the CA with --cacert", new ActdctlRunner(url).run("get", "k"));
         // A connection reset can overtake the TLS alert.

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -156,6 +157,7 @@ class RestoredExtensionsTest {
     }
 
     @Test
+    @Tag("slow")
     void restoreOfAPointInTime_hasTheRequestIdsAndRolesOfThatPoint() throws Exception {
         try (var server = TestServer.start(directory.resolve("old"));
                 var backup = backup(server)) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +116,7 @@ class ServiceCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void checksAreOff_registerAndListWarn(@TempDir Path dir) throws Exception {
         try (var other = TestServer.start(dir.resolve("data"))) {
             var off = new ActdctlRunner(other.clientUrls().getFirst());

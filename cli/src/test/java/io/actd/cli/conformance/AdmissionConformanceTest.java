@@ -270,6 +270,7 @@ class AdmissionConformanceTest {
     }
 
     @Test
+    @Tag("slow")
     void rejectedWriteNearTheSpaceQuota_raisesNoAlarm() throws Exception {
         int valueBytes = 200_000;
         start(valueBytes, Map.of());

@@ -75,6 +75,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void unresponsiveEndpoint_hedgesReadsAndOnlyWritesWithId() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var spare = new TcpProxy(server.url())) {
@@ -140,6 +141,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void serverComesBack_clientReconnects() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var client = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(3)))) {

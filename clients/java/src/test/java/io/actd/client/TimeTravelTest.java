@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class TimeTravelTest {
     }
 
     @Test
+    @Tag("slow")
     void undoBeyondTheBackendQuota_failsWithNoSpace(@TempDir Path dir) throws Exception {
         var url = "http://127.0.0.1:" + Ports.free();
         try (var small = ServerUnderTest.ACTD.start(dir, url, Map.of("quota-backend-bytes", "" + (8 << 20)));

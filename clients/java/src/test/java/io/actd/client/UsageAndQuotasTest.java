@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +140,7 @@ class UsageAndQuotasTest {
     }
 
     @Test
+    @Tag("slow")
     void fullBackend_acceptsWritesAgainAfterDeleteAndCompaction() {
         var value = new byte[500_000];
         new Random(1).nextBytes(value);

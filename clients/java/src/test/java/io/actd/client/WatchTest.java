@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class WatchTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void storeReplaced_watchResyncs(@TempDir Path dir) throws Exception {
         var listener = new RecordingListener();
         try (var first = begin(dir.resolve("1"), "http://127.0.0.1:1");
@@ -185,6 +187,7 @@ class WatchTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void slowListener_missesNothingAndBlocksNoOtherWatch() throws Exception {
         var go = new CountDownLatch(1);
         var slow = new RecordingListener();

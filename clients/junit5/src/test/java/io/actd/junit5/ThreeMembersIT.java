@@ -12,6 +12,7 @@ import io.actd.client.StoreException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the faults that a test can inject. */
@@ -71,6 +72,7 @@ class ThreeMembersIT {
     }
 
     @Test
+    @Tag("slow")
     void pausedMember_respondsAfterResume(ActdCluster cluster, Store store) {
         store.put("a", "1");
         var member = cluster.leader();
@@ -86,6 +88,7 @@ class ThreeMembersIT {
     }
 
     @Test
+    @Tag("slow")
     void partitionedMember_failsWritesAndCatchesUpAfterHeal(ActdCluster cluster, Store store) {
         store.put("b", "1");
         var member = cluster.leader();

@@ -2,6 +2,7 @@ package io.actd.grpc.recorded;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -16,6 +17,7 @@ class RecordedGatewayTest {
 
     /** Cases in which etcd does not do what a reader would expect. */
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> gatewayEdgeCases_matchEtcd() throws Exception {
         return RecordedScenarios.scenarios("gateway-more.jsonl", HttpReplayer::replay);
     }

@@ -205,6 +205,7 @@ class BadInputIT {
     }
 
     @Test
+    @Tag("slow")
     void connectionResetsAmidRequests_areForgotten() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no memory budgets");
         int calls = 200;

@@ -31,6 +31,7 @@ class LeaderKilledIT {
     }
 
     @Test
+    @Tag("slow")
     void leaderKilledOnce_losesNoWrite() {
         Load load = cluster.start(3).load();
         load.awaitWrites(500);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class SrvRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void twoMembers_bootstrapOneCluster(@TempDir Path dir) throws Exception {
         var ports = List.of(Ports.free(), Ports.free());
         var starts = ports.stream()

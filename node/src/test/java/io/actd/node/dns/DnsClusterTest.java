@@ -48,6 +48,7 @@ class DnsClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void memberWithoutALeader_answersAlsoAfterARestart(@TempDir Path dir) {
         configure(2, dir);
         var first = members.getFirst();

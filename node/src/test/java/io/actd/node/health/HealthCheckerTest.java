@@ -192,17 +192,20 @@ class HealthCheckerTest {
     }
 
     @Test
+    @Tag("slow")
     void noSpaceAlarm_stillRemovesAFailingInstance() {
         failWhilePutsAreRejected(
                 () -> alarm(AlarmRequest.AlarmAction.ACTIVATE), () -> alarm(AlarmRequest.AlarmAction.DEACTIVATE));
     }
 
     @Test
+    @Tag("slow")
     void exceededQuota_stillRemovesAFailingInstance() {
         failWhilePutsAreRejected(() -> limitBytes("/health/status/", 1), () -> limitBytes("/health/status/", 0));
     }
 
     @Test
+    @Tag("slow")
     void definitionsBeyondTheLimit_areSkippedAndDisplaceNone() {
         member.define(id, 0);
         member.awaitPassing(id);
@@ -265,6 +268,7 @@ class HealthCheckerTest {
 
     /** A member serves both HTTP and the gRPC health service. */
     @Test
+    @Tag("slow")
     void untrustedCertificate_passesOnlyWithoutVerification(@TempDir Path dir) throws Exception {
         new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
         var flags = MemberFlags.of("m1", dir.resolve("m1"), "https://127.0.0.1:0", "http://127.0.0.1:" + Ports.free());

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class LeaderChangeTest {
     }
 
     @Test
+    @Tag("slow")
     void newLeader_continuesFromTheStoreWithoutAWrite() throws Exception {
         try (var up = new HttpTarget();
                 var down = new HttpTarget()) {

@@ -33,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ class EtcdDataDirConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void threeRestoredDirectories_formOneCluster() throws Exception {
         var all = List.of(member("m1"), member("m2"), member("m3"));
         var cluster = String.join(

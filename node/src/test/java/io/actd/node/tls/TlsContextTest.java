@@ -23,6 +23,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,6 +167,7 @@ class TlsContextTest {
 
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,384,true", "EC,384,false", "Ed25519,0,true"})
+    @Tag("slow")
     void keysOfAllKinds_areRead(String algorithm, int bits, boolean pkcs8) throws Exception {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
         var client = TlsContext.open(settings("client"));

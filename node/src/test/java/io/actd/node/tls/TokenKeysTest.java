@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class TokenKeysTest {
 
     @ParameterizedTest
     @CsvSource({"RS256,RSA,2048", "PS512,RSA,2048", "ES256,EC,256", "ES512,EC,521", "EdDSA,Ed25519,0"})
+    @Tag("slow")
     void keyPair_privateKeySignsAndPublicKeyOnlyVerifies(String method, String algorithm, int bits) throws Exception {
         var pair = TestCa.keys(algorithm, bits);
         ca.issue("own", "x", Duration.ofDays(1), pair, true);

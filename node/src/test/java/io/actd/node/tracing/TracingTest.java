@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ class TracingTest {
     }
 
     @Test
+    @Tag("slow")
     void collectorDoesNotRespond_callsDoNotWait() throws Exception {
         int puts = 1_000;
         try (var collector = new Collector();

@@ -504,6 +504,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionLost_ephemeralKeyIsWrittenAgain() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var other = Store.connect(proxy.url());

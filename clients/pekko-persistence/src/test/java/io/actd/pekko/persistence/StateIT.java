@@ -26,6 +26,7 @@ import org.apache.pekko.persistence.typed.state.javadsl.Effect;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ActdTest
@@ -123,6 +124,7 @@ class StateIT {
     }
 
     @Test
+    @Tag("slow")
     void concurrentUpdate_currentChangesStayConsistent() throws Exception {
         for (int i = 0; i < 50; i++) get(store.upsertObject("many" + i, 1, "old", "many"));
         var changes = store.currentChanges("many", Offset.noOffset()).runWith(Sink.queue(), system);
