@@ -46,6 +46,9 @@ class MemoryConformanceTest {
     /** Their values together are twice the heap. */
     private static final int CALLS = 200;
 
+    /** A member works off queued writes for much longer, with its budgets full all the time. */
+    private static final int MAX_POLLS = 15;
+
     private static final int CHANNELS = 8;
     private static final int CASES_PER_BATCH = 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -232,7 +235,7 @@ class MemoryConformanceTest {
     private void awaitSteady(List<Exchange> calls) {
         Object previous = null;
         int unchanged = 0;
-        while (true) {
+        for (int poll = 0; calls.isEmpty() || poll < MAX_POLLS; poll++) {
             long waiting = calls.stream().filter(call -> !call.hasResponded()).count();
             var current = List.of(waiting, heldBytes());
             unchanged = current.equals(previous) ? unchanged + 1 : 0;
