@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -255,7 +254,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         if (defragmenting) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
-                () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(LockSupport::parkNanos)),
+                () -> metrics.timeDefragmentation(() -> state.maintenance().defragment(clock::pause)),
                 getContext().getExecutionContext());
         getContext().pipeToSelf(done, (none, failure) -> new Defragmented(failure));
     }

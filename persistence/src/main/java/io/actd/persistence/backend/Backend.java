@@ -50,6 +50,16 @@ public interface Backend extends AutoCloseable {
      */
     void reclaim(Bucket bucket, byte[] from, byte[] to);
 
+    /**
+     * Returns the space of deleted values in blob files to the file system, concurrently with reads and synced writes. One thread at a time.
+     *
+     * @param afterStep runs after each few megabytes, and may pause
+     * @return the part of {@link #sizeBytes} that is in blob files afterwards
+     */
+    default long collectBlobs(Runnable afterStep) {
+        return 0;
+    }
+
     /** Waits for open cursors and views, then closes the backend. */
     @Override
     void close();

@@ -162,6 +162,11 @@ public final class BufferedBackend implements AutoCloseable {
         buffers = new Buffers(others, null);
     }
 
+    /** See {@link Backend#collectBlobs}. Blocking I/O. */
+    public long collectBlobs(Runnable afterStep) {
+        return delegate.collectBlobs(afterStep);
+    }
+
     /** See {@link Backend#reclaim}. Blocking I/O. */
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         delegate.reclaim(bucket, from, to);

@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class LevelDbBackend implements Backend {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
     private static final long BLOCK_CACHE_BYTES = 32 << 20;
+    /** LevelDB maps each open table, and what it has read counts as resident until the table is closed. Ten of these are not tables. */
+    private static final int MAX_MAPPED_FILES = 42;
 
     /**
      * Unsynced records are flushed to a table at this size. Syncing a larger table would stall the disk for other
@@ -126,6 +128,7 @@ public final class LevelDbBackend implements Backend {
                 .writeBufferSize(WRITE_BUFFER_BYTES)
                 .cacheSize(BLOCK_CACHE_BYTES)
                 .compressionType(CompressionType.NONE);
+        if (engine == StorageEngine.LEVELDB) options.maxOpenFiles(MAX_MAPPED_FILES);
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
             if (engine == StorageEngine.LEVELDB) LevelDbLogVerifier.check(new SystemDisk(), directory);

@@ -32,7 +32,7 @@ final class MergeCursor implements Backend.Cursor {
     private @Nullable Source current;
     private boolean started;
 
-    /** Takes ownership of the cursors. */
+    /** Takes ownership of the cursors. The last one has no deleted records, and its values are read only on demand. */
     MergeCursor(List<Backend.Cursor> newestFirst) {
         newestFirst.forEach(cursor -> sources.add(new Source(cursor)));
     }
@@ -42,7 +42,7 @@ final class MergeCursor implements Backend.Cursor {
         do {
             leaveCurrentKey();
             current = smallest();
-        } while (current != null && current.cursor.value() == WriteBuffer.DELETED);
+        } while (current != null && current != sources.getLast() && current.cursor.value() == WriteBuffer.DELETED);
         return current != null;
     }
 

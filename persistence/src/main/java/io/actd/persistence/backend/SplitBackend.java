@@ -128,7 +128,7 @@ public final class SplitBackend implements Backend {
             }
             return bulkLoad ? main.openSibling(path).forBulkLoad() : main.openSibling(path);
         };
-        return combine(directory, main, opener, environment.failpoints());
+        return combine(directory, main, opener, environment, BlobBackend.Sizes.DEFAULT);
     }
 
     /**
@@ -137,12 +137,17 @@ public final class SplitBackend implements Backend {
      * @param databases opens or creates the database in a directory
      * @throws UncheckedIOException if a database cannot be opened or has lost records
      */
-    public static Backend open(Path directory, Function<Path, Backend> databases, Failpoints failpoints) {
-        return combine(directory, databases.apply(directory), databases, failpoints);
+    public static Backend open(
+            Path directory, Function<Path, Backend> databases, Environment environment, BlobBackend.Sizes sizes) {
+        return combine(directory, databases.apply(directory), databases, environment, sizes);
     }
 
     private static Backend combine(
-            Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
+            Path directory,
+            Backend main,
+            Function<Path, Backend> opener,
+            Environment environment,
+            BlobBackend.Sizes sizes) {
         Backend revisions = null;
         try {
 
@@ -155,7 +160,8 @@ public final class SplitBackend implements Backend {
                 }
             }
             revisions = opener.apply(directory.resolve(REVISIONS));
-            var store = new SplitBackend(main, revisions, failpoints);
+            revisions = new BlobBackend(revisions, environment.disk(), directory, sizes);
+            var store = new SplitBackend(main, revisions, environment.failpoints());
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
                 throw corruption(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
@@ -167,7 +173,7 @@ public final class SplitBackend implements Backend {
         }
     }
 
-    private static UncheckedIOException corruption(Path database, String detail) {
+    static UncheckedIOException corruption(Path database, String detail) {
         var reason = database + " is corrupt: " + detail;
         return new UncheckedIOException(reason, LevelDbLogVerifier.corruption(reason));
     }
@@ -273,6 +279,11 @@ public final class SplitBackend implements Backend {
     @Override
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         (bucket == Bucket.KEY ? revisions : main).reclaim(bucket, from, to);
+    }
+
+    @Override
+    public long collectBlobs(Runnable afterStep) {
+        return revisions.collectBlobs(afterStep);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.actd.persistence.environment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The source of time. Tests and the simulation provide their own. */
 public interface Clock {
@@ -17,6 +18,11 @@ public interface Clock {
      * the actor system's timers, whose resolution is 10 ms. The task must be short and may run on any thread.
      */
     void schedule(Duration delay, Runnable task);
+
+    /** Blocks the thread for about this long, so that background work leaves the CPU and the disk to requests. */
+    default void pause(long nanos) {
+        LockSupport.parkNanos(nanos);
+    }
 
     /** Returns the system clock. */
     static Clock system() {

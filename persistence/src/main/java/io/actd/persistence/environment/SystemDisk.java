@@ -18,7 +18,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 
-/** The host's file system. Thread-safe, but each open file must be used by one thread at a time. */
+/** The host's file system. Thread-safe, but each open file must be written by one thread at a time. */
 public final class SystemDisk implements Disk {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_FILE = mode("rw-------");
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_DIRECTORY = mode("rwx------");

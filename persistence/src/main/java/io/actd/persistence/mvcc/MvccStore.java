@@ -14,6 +14,7 @@ import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -519,17 +520,21 @@ public final class MvccStore {
     }
 
     private void reclaimInChunks(LongConsumer pause) {
+        var startNanos = new AtomicLong(environment.clock().nanoTime());
+        Runnable afterStep = () -> {
+            pause.accept(environment.clock().nanoTime() - startNanos.get());
+            startNanos.set(environment.clock().nanoTime());
+        };
+        long blobBytes = backend.collectBlobs(afterStep);
         long end = revision + 1;
-        long step = Math.max(1, end / Math.max(1, sizeBytes() / RECLAIM_CHUNK_BYTES));
+        long step = Math.max(1, end / Math.max(1, (sizeBytes() - blobBytes) / RECLAIM_CHUNK_BYTES));
         for (long from = 0; from < end; from += step) {
-            long startNanos = environment.clock().nanoTime();
             backend.reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
-            pause.accept(environment.clock().nanoTime() - startNanos);
+            afterStep.run();
         }
         for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {
-            long startNanos = environment.clock().nanoTime();
             backend.reclaim(bucket, new byte[0], AFTER_ALL_KEYS);
-            pause.accept(environment.clock().nanoTime() - startNanos);
+            afterStep.run();
         }
     }
 

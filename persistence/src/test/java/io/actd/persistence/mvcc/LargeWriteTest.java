@@ -5,17 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +31,18 @@ final class LargeWriteTest {
     private static final KeyRange ALL = KeyRange.of(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
 
     private final Map<Path, MemoryBackend> databases = new HashMap<>();
+    private final Environment environment = new Environment(
+            Clock.system(), new SimulatedDisk(), new Random(1), new Failpoints(), MemoryBudgets.ofHeap(1 << 30));
     private BufferedBackend backend = open();
     private MvccStore store = load();
 
     private BufferedBackend open() {
         var failpoints = new Failpoints();
         var delegate = SplitBackend.open(
-                Path.of("store"), path -> databases.computeIfAbsent(path, none -> new MemoryBackend()), failpoints);
+                Path.of("store"),
+                path -> databases.computeIfAbsent(path, none -> new MemoryBackend()),
+                environment,
+                BlobBackend.Sizes.DEFAULT);
         return new BufferedBackend(delegate, failpoints);
     }
 

@@ -17,7 +17,6 @@ import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashRequest;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +85,9 @@ public interface StoreScan extends Procedure {
         private static DefragmentResponse reclaimSpace(Call call) {
             var store = call.member().state().maintenance();
             long before = store.dbSizeBytes();
-            call.processor().metrics().timeDefragmentation(() -> store.defragment(LockSupport::parkNanos));
+            call.processor()
+                    .metrics()
+                    .timeDefragmentation(() -> store.defragment(call.state().clock()::pause));
             log.atInfo()
                     .addKeyValue("current-db-size-bytes-diff", store.dbSizeBytes() - before)
                     .log("finished defragmenting");

@@ -50,6 +50,9 @@ public final class HostClock {
             public void schedule(Duration delay, Runnable task) {
                 process.after(delay.toNanos(), "alarm", task);
             }
+
+            @Override
+            public void pause(long nanos) {}
         };
     }
 }

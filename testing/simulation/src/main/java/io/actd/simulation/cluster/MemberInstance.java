@@ -9,6 +9,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
+import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -34,9 +35,12 @@ import scala.concurrent.ExecutionContext;
 final class MemberInstance {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
+    /** Small, so that the workload's records fill several files. */
+    private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048);
+
     private static final StorageSettings STORAGE = new StorageSettings(
             (directory, environment) -> SplitBackend.open(
-                    directory, path -> FileBackend.open(path, environment.disk()), environment.failpoints()),
+                    directory, path -> FileBackend.open(path, environment.disk()), environment, BLOBS),
             WAL_SEGMENT_BYTES);
 
     /** Roughly what a typical entry counts against the memory budget. */

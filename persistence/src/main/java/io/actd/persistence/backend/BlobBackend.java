@@ -1,0 +1,184 @@
+package io.actd.persistence.backend;
+
+import io.actd.persistence.environment.Disk;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the large values of bucket {@code key} in append-only files, and only pointers to them in a database, as WiscKey (Lu et al., 2016) and
+ * RocksDB's BlobDB do (ADR 19). A value is durable before its pointer is written, and a file is deleted after its last pointer is durably gone.
+ * A crash can therefore leave only unused bytes, which the next {@link #collectBlobs} frees.
+ */
+public final class BlobBackend implements Backend {
+    /**
+     * The sizes that decide the layout. A store can be opened with any.
+     *
+     * @param minValueBytes smaller values stay in the database
+     * @param fileBytes a file ends with the value that reaches this size
+     */
+    public record Sizes(int minValueBytes, int fileBytes) {
+        public static final Sizes DEFAULT = new Sizes(1 << 10, 32 << 20);
+    }
+
+    /** The directory of the blob files, inside that of the store. */
+    public static final String BLOBS = "blobs";
+
+    private final Backend database;
+    private final BlobFiles files;
+    private final Sizes sizes;
+
+    // Guarded by this.
+    private final BlobFiles.Writer writer;
+    /** A batch that failed may reappear after a restart, so nothing may be written or deleted after it. */
+    private @Nullable RuntimeException failure;
+
+    /** Opens the blob files in the directory of a store, and takes ownership of the database. Blocking I/O. */
+    BlobBackend(Backend database, Disk disk, Path store, Sizes sizes) {
+        this.database = database;
+        this.files = new BlobFiles(disk, store.resolve(BLOBS));
+        this.sizes = sizes;
+        this.writer = files.new Writer(sizes.fileBytes);
+    }
+
+    @Override
+    public byte @Nullable [] get(Bucket bucket, byte[] key) {
+        try (var reader = files.newReader()) {
+            var stored = database.get(bucket, key);
+            return stored == null ? null : reader.resolve(stored);
+        }
+    }
+
+    @Override
+    public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+        return owning(files.newReader(), reader -> new BlobCursor(database.scan(bucket, from, to), reader));
+    }
+
+    @Override
+    public View view() {
+        return owning(files.newReader(), reader -> new BlobView(database.view(), reader));
+    }
+
+    private static <T> T owning(BlobFiles.Reader reader, Function<BlobFiles.Reader, T> open) {
+        try {
+            return open.apply(reader);
+        } catch (RuntimeException e) {
+            try (reader) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void write(WriteBatch batch, boolean sync) {
+        exclusively(() -> {
+            var stored = new WriteBatch();
+            for (var record : batch.mutations()) {
+                var value = record.value();
+                if (value == null || (value.length < sizes.minValueBytes && !BlobPointer.matches(value)))
+                    stored.mutations().add(record);
+                else stored.put(record.bucket(), record.key(), writer.append(value));
+            }
+            writer.flush(sync);
+            database.write(stored, sync);
+        });
+    }
+
+    private synchronized void exclusively(Runnable write) {
+        if (failure != null) throw failure;
+        try {
+            write.run();
+        } catch (RuntimeException e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    @Override
+    public long sizeBytes() {
+        return database.sizeBytes() + files.sizeBytes();
+    }
+
+    @Override
+    public void reclaim(Bucket bucket, byte[] from, byte[] to) {
+        database.reclaim(bucket, from, to);
+    }
+
+    @Override
+    public long collectBlobs(Runnable afterStep) {
+        var sealed = seal();
+        if (!sealed.isEmpty())
+            new BlobCollector(database, files, sizes.fileBytes, this::exclusively, afterStep).run(sealed);
+        return files.sizeBytes();
+    }
+
+    /** Returns the sizes of the files, to none of which a pointer will be added. */
+    private synchronized Map<Long, Long> seal() {
+        exclusively(writer::seal);
+        return files.sizes();
+    }
+
+    @Override
+    public void close() {
+        database.close();
+        files.close();
+    }
+
+    private record BlobView(View pointers, BlobFiles.Reader reader) implements View {
+
+        @Override
+        public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+            return owning(reader.copy(), own -> new BlobCursor(pointers.scan(bucket, from, to), own));
+        }
+
+        @Override
+        public void close() {
+            try (pointers) {
+                reader.close();
+            }
+        }
+    }
+
+    /** Reads a value only if it is asked for. */
+    private static final class BlobCursor implements Cursor {
+        private final Cursor pointers;
+        private final BlobFiles.Reader reader;
+        private byte @Nullable [] value;
+
+        BlobCursor(Cursor pointers, BlobFiles.Reader reader) {
+            this.pointers = pointers;
+            this.reader = reader;
+        }
+
+        @Override
+        public boolean next() {
+            value = null;
+            return pointers.next();
+        }
+
+        @Override
+        public void seek(byte[] key) {
+            pointers.seek(key);
+        }
+
+        @Override
+        public byte[] key() {
+            return pointers.key();
+        }
+
+        @Override
+        public byte[] value() {
+            if (value == null) value = reader.resolve(pointers.value());
+            return value;
+        }
+
+        @Override
+        public void close() {
+            try (pointers) {
+                reader.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.actd.persistence.backend;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** The location and the CRC-32C of a value in a blob file. The database stores it in place of the value, and protects it with its own checksum. */
+record BlobPointer(long file, int offset, int length, int crc) {
+    /** No protobuf message starts with this byte. */
+    private static final byte TAG = 0;
+
+    private static final int BYTES = 1 + Long.BYTES + 3 * Integer.BYTES;
+
+    /** Returns whether these bytes, if the database stored them, would be read as a pointer. */
+    static boolean matches(byte[] stored) {
+        return stored.length == BYTES && stored[0] == TAG;
+    }
+
+    /** Returns null if the database has the value itself. */
+    static @Nullable BlobPointer decode(byte[] stored) {
+        if (!matches(stored)) return null;
+        var in = ByteBuffer.wrap(stored).position(1);
+        return new BlobPointer(in.getLong(), in.getInt(), in.getInt(), in.getInt());
+    }
+
+    byte[] encode() {
+        return ByteBuffer.allocate(BYTES)
+                .put(TAG)
+                .putLong(file)
+                .putInt(offset)
+                .putInt(length)
+                .putInt(crc)
+                .array();
+    }
+
+    static int crcOf(byte[] value) {
+        var crc = new CRC32C();
+        crc.update(value);
+        return (int) crc.getValue();
+    }
+}

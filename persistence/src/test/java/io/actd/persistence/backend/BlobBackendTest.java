@@ -1,0 +1,170 @@
+package io.actd.persistence.backend;
+
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.raft.LogRollbackException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+final class BlobBackendTest {
+    private static final Path STORE = Path.of("/store");
+    private static final Path BLOBS = STORE.resolve(BlobBackend.BLOBS);
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final MemoryBackend database = new MemoryBackend();
+    private final Random random = new Random(1);
+    private final NavigableMap<Long, ByteString> model = new TreeMap<>();
+    private BlobBackend backend = open();
+    private long lastKey;
+
+    private BlobBackend open() {
+        return new BlobBackend(database, disk, STORE, new BlobBackend.Sizes(50, 2000));
+    }
+
+    private void append(int count) {
+        var batch = new WriteBatch();
+        for (int i = 0; i < count; i++) {
+            var value = new byte[random.nextInt(i % 20 == 19 ? 5000 : 400)];
+            random.nextBytes(value);
+            batch.put(Bucket.KEY, RecordCodec.uint64(++lastKey), value);
+        }
+        backend.write(batch, true);
+        batch.mutations().forEach(put -> model.put(RecordCodec.uint64(put.key()), ByteString.copyFrom(put.value())));
+    }
+
+    private void delete(int percent) {
+        var keys = model.keySet().stream()
+                .filter(key -> random.nextInt(100) < percent)
+                .toList();
+        var batch = new WriteBatch();
+        keys.forEach(key -> batch.delete(Bucket.KEY, RecordCodec.uint64(key)));
+        backend.write(batch, true);
+        keys.forEach(model::remove);
+    }
+
+    private static Map<Long, ByteString> read(Backend.Cursor cursor) {
+        var records = new TreeMap<Long, ByteString>();
+        try (cursor) {
+            while (cursor.next()) records.put(RecordCodec.uint64(cursor.key()), ByteString.copyFrom(cursor.value()));
+        }
+        return records;
+    }
+
+    private void assertIntact() {
+        assertEquals(model, read(backend.scan(Bucket.KEY, new byte[0], null)));
+    }
+
+    private void assertCollectsAllGarbage() {
+        assertEquals(backend.collectBlobs(() -> {}), disk.usedBytes());
+        assertTrue(disk.usedBytes()
+                <= 1.02 * model.values().stream().mapToLong(ByteString::size).sum());
+        assertIntact();
+    }
+
+    @Test
+    void valueThatLooksLikeAPointer_isReturnedUnchanged() {
+        var batch = new WriteBatch();
+        var value = new BlobPointer(1, 2, 3, 4).encode();
+        batch.put(Bucket.KEY, new byte[1], value);
+        backend.write(batch, true);
+        assertArrayEquals(value, backend.get(Bucket.KEY, new byte[1]));
+    }
+
+    @Test
+    void writesAndDeletionsDuringACollection_areKept() {
+        append(500);
+        delete(50);
+        backend.collectBlobs(() -> {
+            append(2);
+            delete(2);
+        });
+        assertCollectsAllGarbage();
+    }
+
+    @Test
+    void openView_keepsItsFilesUntilItsLastCursorIsClosed() {
+        append(100);
+        var before = Map.copyOf(model);
+        var view = backend.view();
+        delete(100);
+        backend.collectBlobs(() -> {});
+        var cursor = view.scan(Bucket.KEY, new byte[0], null);
+        view.close();
+        assertEquals(before, read(cursor));
+        assertEquals(0, disk.usedBytes());
+    }
+
+    @Test
+    void powerLossAtAnyDiskOperation_losesNothingAndLeaksNothing() {
+        for (int round = 0; round < 300; round++) {
+            var left = new AtomicInteger(round);
+            disk.onEveryOperation((operation, path) -> {
+                if (left.decrementAndGet() < 0) throw new IOException("power loss");
+            });
+            assertThrows(UncheckedIOException.class, () -> {
+                while (true) {
+                    append(20);
+                    delete(40);
+                    backend.collectBlobs(() -> {});
+                }
+            });
+            disk.onEveryOperation((operation, path) -> {});
+            disk.crash(random);
+            database.crash();
+            backend = open();
+            assertIntact();
+        }
+        assertCollectsAllGarbage();
+    }
+
+    @Test
+    void flippedBitOrMissingFile_isReportedAsCorruption() throws IOException {
+        append(100);
+        var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
+        disk.flipBit(file, 100, 3);
+        assertInstanceOf(
+                LogRollbackException.class,
+                Throwables.getRootCause(assertThrows(UncheckedIOException.class, this::assertIntact)));
+        disk.delete(file);
+        backend = open();
+        assertTrue(assertThrows(UncheckedIOException.class, this::assertIntact)
+                .getMessage()
+                .endsWith("is corrupt: the file is missing"));
+    }
+
+    @Test
+    void fullDisk_filesWithoutLiveValuesAreStillDeleted() {
+        append(500);
+        delete(95);
+        long full = disk.usedBytes();
+        disk.limitTo(full);
+        assertTrue(backend.collectBlobs(() -> {}) < full / 2);
+        assertIntact();
+    }
+
+    @Test
+    void manyRestarts_shortFilesAreMerged() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            backend = open();
+            append(1);
+        }
+        assertCollectsAllGarbage();
+        assertTrue(disk.list(BLOBS).size() < 10);
+    }
+}
