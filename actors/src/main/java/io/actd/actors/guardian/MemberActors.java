@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -109,7 +110,10 @@ final class MemberActors {
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.dispatcher());
         this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", StoreFlusher.dispatcher());
         this.walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.dispatcher());
-        var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies()), "raft-node", Props.empty());
+        var raftNode = spawnCritical(
+                RaftNode.create(raftNodeDependencies()),
+                "raft-node",
+                DispatcherSelector.fromConfig("actd.raft-dispatcher"));
         var statuses = new StatusExchange(facade, peers, context.getSystem());
         facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses));
         this.corruptionChecker = context.spawn(

@@ -20,6 +20,7 @@ import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +29,20 @@ import java.util.Set;
 final class MessageCodec {
     private static final PeerProto.Empty EMPTY = PeerProto.Empty.getDefaultInstance();
 
+    private static final int MIN_ALIASED_BYTES = 2 << 10;
+
     private MessageCodec() {}
+
+    /** Parses a frame. Commands still refer to its bytes, until {@link #decode} copies them. */
+    static Envelope parse(ByteBuffer frame) throws InvalidProtocolBufferException {
+        if (frame.remaining() >= MIN_ALIASED_BYTES) {
+            var in = UnsafeByteOperations.unsafeWrap(frame).newCodedInput();
+            in.enableAliasing(true);
+            var envelope = Envelope.parser().parseFrom(in);
+            if (envelope.hasAppendEntries() || envelope.hasForwardedProposal()) return envelope;
+        }
+        return Envelope.parseFrom(frame);
+    }
 
     /** The result shares the message's payloads. */
     static Envelope encode(PeerMessage message) {

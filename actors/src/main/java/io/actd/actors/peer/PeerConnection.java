@@ -110,7 +110,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (response != null) throw new DecoderException("a frame before the handshake response");
         if (!frame.isReadable()) return;
         try {
-            var envelope = Envelope.parseFrom(frame.nioBuffer());
+            var envelope = MessageCodec.parse(frame.nioBuffer());
             var message = MessageCodec.decode(
                     envelope, remote.getMemberId(), peers.self().memberId());
             peers.metrics().received(remote.getMemberId(), frame.readableBytes());

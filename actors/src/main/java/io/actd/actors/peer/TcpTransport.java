@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * Keeps a {@link Peer} actor for each peer, by member ID, and passes it messages and accepted connections. Thread-safe.
@@ -105,7 +105,7 @@ final class TcpTransport implements PeerTransport {
         var peer = system.systemActorOf(
                 Supervision.resumeOnFailure(behavior, context.environment().failpoints()),
                 "peer-" + ++spawned,
-                Props.empty());
+                DispatcherSelector.fromConfig("actd.raft-dispatcher"));
         peers.put(id, peer);
         for (var connection : accepted)
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -130,7 +131,10 @@ public final class RaftNode extends RoleBehavior {
         ActorRef<WalWriter.Event> log = context.messageAdapter(WalWriter.Event.class, FromWalWriter::new);
         ActorRef<Applier.Report> report = context.messageAdapter(Applier.Report.class, FromApplier::new);
         var failpoints = dependencies.environment().failpoints();
-        var walWriter = context.spawn(Supervision.stopOnFailure(WalWriter.create(log), failpoints), "wal-writer");
+        var walWriter = context.spawn(
+                Supervision.stopOnFailure(WalWriter.create(log), failpoints),
+                "wal-writer",
+                DispatcherSelector.fromConfig("actd.wal-dispatcher"));
         var applier = context.spawn(
                 Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints),
                 "applier",
