@@ -353,17 +353,26 @@ public final class RequestProcessor {
         return call.awaitReadIndex(consistency).thenRun(call::permissions);
     }
 
-    /** A new cluster needs a moment to decide its version, so this polls for a while. */
+    /** A new, restored or upgraded cluster needs a moment to decide its version, so this polls for a while. */
     private CompletableFuture<?> awaitFeature(Feature feature, int pollsLeft) {
         var members = member.state().members();
-        boolean decided = members.version() != null;
+
         if (feature == Feature.ETCD || members.allows(feature)) return DONE;
+        boolean decided =
+                members.version() != null && !members.all().stream().allMatch(each -> supports(each.getID(), feature));
         EtcdError.NOT_CAPABLE.throwIf(decided || pollsLeft == 0);
         var later = new CompletableFuture<Done>();
         system.scheduler()
                 .scheduleOnce(
                         VERSION_POLL_INTERVAL, () -> later.complete(Done.getInstance()), system.executionContext());
         return later.thenCompose(done -> awaitFeature(feature, pollsLeft - 1));
+    }
+
+    private boolean supports(long memberId, Feature feature) {
+        var version = memberId == member.memberId()
+                ? member.state().serverVersion()
+                : member.connections().versionOf(memberId);
+        return version != null && version.has(feature);
     }
 
     /** Runs a lookup at once, and other work on its pool when it is the client's turn. It is dropped if the client goes meanwhile. */

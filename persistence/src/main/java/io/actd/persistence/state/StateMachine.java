@@ -282,6 +282,11 @@ public final class StateMachine implements AutoCloseable {
                 && current.backend.sizeBytes() + costBytes >= options.quotaBytes();
     }
 
+    /** Returns the version of this member. */
+    public ServerVersion serverVersion() {
+        return options.version();
+    }
+
     /** Returns the minimum TTL of leases granted through this member (spec L-2). */
     public long minLeaseTtlSeconds() {
         return options.minLeaseTtlSeconds();
