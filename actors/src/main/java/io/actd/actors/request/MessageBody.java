@@ -16,11 +16,17 @@ final class MessageBody implements ResponseBody {
     static final int UNCOUNTED_BYTES = 32 << 10;
 
     private final Message message;
+    private final boolean lastOfBatch;
     private final MemoryBudgets.@Nullable Reservation memory;
     private @Nullable Runnable release;
 
     /** @param memory empty, or reserved for an estimate of the size; null for a message of a stream */
     MessageBody(Message message, MemoryBudgets.@Nullable Reservation memory) {
+        this(message, memory, true);
+    }
+
+    MessageBody(Message message, MemoryBudgets.@Nullable Reservation memory, boolean lastOfBatch) {
+        this.lastOfBatch = lastOfBatch;
         this.message = message;
         this.memory = memory;
         if (memory != null && memory.bytes() > 0) release = new Release(memory::close);
@@ -39,6 +45,11 @@ final class MessageBody implements ResponseBody {
     @Override
     public boolean isStreamed() {
         return false;
+    }
+
+    @Override
+    public boolean isLastOfBatch() {
+        return lastOfBatch;
     }
 
     /** Copies, because a view that waits in the connection would keep all bytes alive after their memory was freed. */

@@ -1,6 +1,10 @@
 package io.actd.actors.request;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.Encoding;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -21,6 +25,18 @@ public interface ResponseBody {
         return new MessageBody(message, null);
     }
 
+    /** Returns the bodies for messages of a stream that are accounted together, so that a transport may write them at once. */
+    static Queue<ResponseBody> ofBatch(List<? extends Message> messages) {
+        var bodies = new ArrayDeque<ResponseBody>(messages.size());
+        for (var message : messages) bodies.add(new MessageBody(message, null, bodies.size() == messages.size() - 1));
+        return bodies;
+    }
+
+    /** Returns false if the next response of the stream follows without delay. */
+    default boolean isLastOfBatch() {
+        return true;
+    }
+
     /** Returns the response; if it {@link #isStreamed is streamed}, without its key-values or events. */
     Message message();
 
@@ -32,6 +48,16 @@ public interface ResponseBody {
 
     /** Returns the encoding in chunks, which are produced as fast as they are consumed. Use it once. */
     Source<ByteString, NotUsed> chunks(ResponseFormat format);
+
+    /** Returns the protobuf encoding of a response that is not streamed. Once that is written, the body must not be used. */
+    default Encoding encoding() {
+        return Encoding.of(message());
+    }
+
+    /** Like {@link #chunks}, for a format that only prefixes the protobuf encoding. The source writes to the sink, and emits nothing. */
+    default Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
+        return chunks(format).mapAsync(1, chunk -> sink.write(new Encoding(chunk.length(), chunk::copyToBuffer)));
+    }
 
     /** Returns the whole response, for a caller that can afford its {@link #sizeBytes}. Blocking I/O if it is streamed. */
     Message readAll();

@@ -1,12 +1,15 @@
 package io.actd.actors.request;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.range.ResponseReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -25,6 +28,8 @@ record StoredBody(
         Executor reads,
         Function<Throwable, RpcException> errors)
         implements ResponseBody {
+    private static final int CHUNKS_PER_TASK = 3;
+
     /** Measures the response, reserves the memory for its chunks, and then takes ownership of the reader. Blocking I/O. */
     static ResponseBody of(ResponseReader reader, Call call) {
         long size = reader.prepare();
@@ -56,7 +61,7 @@ record StoredBody(
         var cursor = new PullSource.Cursor<ByteString>(
                 () -> {
                     var chunk = reader.next();
-                    return chunk == null ? null : ByteString.fromArrayUnsafe(encoder.apply(chunk));
+                    return chunk == null ? null : ByteString.fromArrayUnsafe(encoder.apply(chunk.toByteArray()));
                 },
                 release);
         return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
@@ -64,10 +69,30 @@ record StoredBody(
                 .mapError(RuntimeException.class, errors::apply);
     }
 
+    /** Copies each record once, from the cache to the connection. */
+    @Override
+    public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
+        var framer = format.transcoder(message().getDescriptorForType(), sizeBytes);
+        var cursor = new PullSource.Cursor<CompletionStage<Void>>(
+                () -> {
+                    for (int count = 1; ; count++) {
+                        var chunk = reader.next();
+                        if (chunk == null) return null;
+                        var written =
+                                sink.write(Encoding.concat(List.of(Encoding.of(framer.apply(new byte[0])), chunk)));
+                        if (count == CHUNKS_PER_TASK || !written.isDone()) return written;
+                    }
+                },
+                release);
+        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
+                .mapAsync(1, written -> written)
+                .mapError(RuntimeException.class, errors::apply);
+    }
+
     @Override
     public Message readAll() {
         var bytes = ByteBuffer.allocate(sizeBytes);
-        for (var chunk = reader.next(); chunk != null; chunk = reader.next()) bytes.put(chunk);
+        for (var chunk = reader.next(); chunk != null; chunk = reader.next()) chunk.writeTo(bytes);
         try {
             return message().getParserForType().parseFrom(bytes.array());
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.actd.grpc.call;
 import io.actd.actors.request.Caller;
 import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.ResponseBody;
+import io.actd.actors.request.ResponseSink;
 import io.actd.persistence.environment.MemoryBudgets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,15 @@ public final class Exchanges {
      * them itself.
      */
     public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
+
+    /** The response attribute that a connection uses in place of a chunked entity, to save copies. */
+    public static final AttributeKey<DirectBody> DIRECT = AttributeKey.create("direct", DirectBody.class);
+
+    /** A body that is encoded in the buffers of its connection. */
+    public interface DirectBody {
+        /** Returns a source that writes the body to the sink, and emits only the last chunk with the trailers. */
+        Source<HttpEntity.ChunkStreamPart, ?> writeTo(ResponseSink sink);
+    }
 
     private Exchanges() {}
 

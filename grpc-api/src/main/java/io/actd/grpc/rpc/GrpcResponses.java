@@ -3,10 +3,13 @@ package io.actd.grpc.rpc;
 import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.ResponseSink;
 import io.actd.actors.request.RpcException;
+import io.actd.grpc.call.Exchanges;
 import io.actd.protocol.Pushback;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -36,19 +39,25 @@ public final class GrpcResponses {
 
     /** A response of frames, or parts of frames. */
     static HttpResponse inParts(Source<ByteString, NotUsed> parts) {
-        return parts(parts.map(bytes -> new HttpEntity.Chunk(bytes, "")));
-    }
-
-    /** A response of these chunks, followed by trailers with the final status. */
-    private static HttpResponse parts(Source<ChunkStreamPart, NotUsed> parts) {
-        Source<ChunkStreamPart, Object> all = parts.concatLazy(Source.single(OK_TRAILERS))
-                .recover(new PFBuilder<Throwable, ChunkStreamPart>()
-                        .matchAny(failure -> end(RpcException.of(failure).status()))
-                        .build())
+        Source<ChunkStreamPart, Object> all = withTrailers(parts.map(bytes -> new HttpEntity.Chunk(bytes, "")))
                 .mapMaterializedValue(none -> none);
         return HttpResponse.create()
                 .withEntity(
                         new HttpEntity.Chunked((org.apache.pekko.http.scaladsl.model.ContentType) GRPC, all.asScala()));
+    }
+
+    /** Adds a second way to send the same frames, as a source that writes them and emits nothing. */
+    static HttpResponse orDirectly(HttpResponse response, Function<ResponseSink, Source<Void, NotUsed>> frames) {
+        return response.addAttribute(
+                Exchanges.DIRECT,
+                sink -> Source.upcast(withTrailers(frames.apply(sink).collectType(ChunkStreamPart.class))));
+    }
+
+    private static Source<ChunkStreamPart, NotUsed> withTrailers(Source<ChunkStreamPart, NotUsed> parts) {
+        return parts.concatLazy(Source.single(OK_TRAILERS))
+                .recover(new PFBuilder<Throwable, ChunkStreamPart>()
+                        .matchAny(failure -> end(RpcException.of(failure).status()))
+                        .build());
     }
 
     private static ChunkStreamPart end(GrpcStatus status) {

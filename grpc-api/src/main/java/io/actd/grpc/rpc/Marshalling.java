@@ -11,6 +11,7 @@ import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.ResponseFormat;
 import io.actd.actors.request.RpcException;
 import io.actd.actors.request.RpcMethod;
+import io.actd.actors.request.service.RpcMethods;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.NestedMessageCounter;
 import io.actd.protocol.api.WatchResponse;
@@ -116,13 +117,18 @@ final class Marshalling implements ResponseFormat {
         return Exchanges.owning(
                 body,
                 body.isStreamed()
-                        ? GrpcResponses.inParts(body.chunks(this))
+                        ? GrpcResponses.orDirectly(
+                                GrpcResponses.inParts(body.chunks(this)), sink -> body.writeTo(sink, this))
                         : withEtcdHeaders(GrpcMarshalling.marshal(
                                 body.message(), RESPONSES, writer, materializer.system(), ERRORS)));
     }
 
     HttpResponse marshalStream(RpcMethod<?> method, Source<ResponseBody, NotUsed> responses) {
-        if (method.hasLargeMessages()) return GrpcResponses.inParts(method.encode(responses, this));
+        if (method.hasLargeMessages() || method.equals(RpcMethods.RANGE_STREAM)) {
+            return GrpcResponses.orDirectly(
+                    GrpcResponses.inParts(method.encode(responses, this)),
+                    sink -> responses.mapAsync(1, new FrameWriter(sink, this, materializer)::write));
+        }
         var messages = responses.map(ResponseBody::message);
         return withEtcdHeaders(
                 GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));

@@ -1,11 +1,13 @@
 package io.actd.grpc.transport;
 
 import io.actd.actors.request.Caller;
+import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.Limit;
 import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.Encoding;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -59,7 +61,7 @@ abstract class Exchange {
     /** Larger requests are not decoded on the event loop. */
     private static final int MAX_DECODED_ON_LOOP_BYTES = 64 << 10;
 
-    private static final CompletionStage<Void> CONTINUE = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<Void> CONTINUE = CompletableFuture.completedFuture(null);
 
     final ClientConnection connection;
     final RequestBody body;
@@ -90,6 +92,8 @@ abstract class Exchange {
     private int headBytes;
 
     private boolean streaming;
+    /** A read that was running when the stream failed may still write. */
+    private boolean streamEnded;
 
     /** Charged to the connection's memory for the chunk that is being written. */
     private int chunkBytes;
@@ -284,7 +288,10 @@ abstract class Exchange {
         } else {
             writeHeaders(response, false);
             connection.flushSoon();
-            if (response.entity() instanceof HttpEntity.Chunked chunked) stream(chunked.getChunks(), this::writeChunk);
+            var direct = response.getAttribute(Exchanges.DIRECT);
+            if (direct.isPresent()) stream(direct.get().writeTo(this::encode), this::writeChunk);
+            else if (response.entity() instanceof HttpEntity.Chunked chunked)
+                stream(chunked.getChunks(), this::writeChunk);
             else stream(response.entity().getDataBytes(), this::writeBytes);
         }
     }
@@ -299,14 +306,14 @@ abstract class Exchange {
     }
 
     /** Runs {@code write} on the event loop, or {@code drop} if it is too late. The stage completes when that is over. */
-    final CompletionStage<Void> writeLater(Supplier<ChannelFuture> write, Runnable drop) {
+    final CompletableFuture<Void> writeLater(Supplier<ChannelFuture> write, Runnable drop) {
         var written = new CompletableFuture<Void>();
         Runnable skip = () -> {
             drop.run();
             written.complete(null);
         };
         boolean open = connection.execute(() -> {
-            if (isClosed()) skip.run();
+            if (isClosed() || streamEnded) skip.run();
             else write.get().addListener(done -> written.complete(null));
             connection.flushSoon();
         });
@@ -320,11 +327,28 @@ abstract class Exchange {
         return writeBytes(chunk.data());
     }
 
-    /** While memory is plentiful, the source continues without waiting for the socket, so that one system call writes many chunks. */
     private CompletionStage<Void> writeBytes(ByteString bytes) {
+        // Copies now, so that the bytes do not wait on the heap and survive collections.
+        return bytes.isEmpty() ? CONTINUE : writeBuffer(wrap(bytes));
+    }
+
+    private CompletableFuture<Void> encode(Encoding bytes) {
+        if (isClosed()) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
         int length = bytes.length();
         if (length == 0) return CONTINUE;
-        var buffer = wrap(bytes); // now, so that the bytes do not wait on the heap and survive collections
+        var buffer = connection.channel.alloc().ioBuffer(length, length);
+        try {
+            bytes.writeTo(buffer.nioBuffer(0, length));
+        } catch (RuntimeException e) {
+            buffer.release();
+            throw e;
+        }
+        return writeBuffer(buffer.writerIndex(length));
+    }
+
+    /** While memory is plentiful, the source continues without waiting for the socket, so that one system call writes many chunks. */
+    private CompletableFuture<Void> writeBuffer(ByteBuf buffer) {
+        int length = buffer.readableBytes();
         if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(memory, length))
             return writeLater(() -> countIfStalled(writeData(buffer), length), buffer::release);
         writeAheadBytes.addAndGet(length);
@@ -336,6 +360,7 @@ abstract class Exchange {
     }
 
     private void onStreamEnd(@Nullable Throwable failure) {
+        streamEnded = true;
         if (isClosed()) return;
         if (failure == null) {
             finish(writeEnd(trailers));

@@ -36,6 +36,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
@@ -87,6 +88,12 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** How long headers without data wait for it, before the handler gets the request. */
     private static final Duration DATA_DELAY = Duration.ofMillis(10);
 
+    /**
+     * How long the acknowledgement of a ping may wait for a response with which it can share a system call. gRPC's clients estimate the
+     * bandwidth with a ping after every response.
+     */
+    private static final Duration PING_ACK_DELAY = Duration.ofMillis(20);
+
     private final ClientConnection client;
     private final PortSettings settings;
     private final HttpRequest template;
@@ -102,6 +109,8 @@ final class Http2Handler extends Http2ConnectionHandler {
     private int settingsFrames;
     private int idleFrames;
     private int unreadPingAcks;
+    private @Nullable Long unacknowledgedPing;
+    private boolean pingAckScheduled;
     private long idleFramesSinceNanos = System.nanoTime();
     private boolean receivedSincePing;
     private @Nullable Future<?> pingTimer;
@@ -115,7 +124,15 @@ final class Http2Handler extends Http2ConnectionHandler {
         connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));
         var encoder = new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter());
         var reader = new DefaultHttp2FrameReader(new HeadersDecoder());
-        return new Http2Handler(client, new DefaultHttp2ConnectionDecoder(connection, encoder, reader), encoder);
+        var decoder = new DefaultHttp2ConnectionDecoder(
+                connection,
+                encoder,
+                reader,
+                Http2PromisedRequestVerifier.ALWAYS_VERIFY,
+                true,
+                /* autoAckPing= */ false,
+                true);
+        return new Http2Handler(client, decoder, encoder);
     }
 
     private Http2Handler(ClientConnection client, Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
@@ -258,6 +275,11 @@ final class Http2Handler extends Http2ConnectionHandler {
         client.flushSoon();
     }
 
+    private void acknowledgePing(ChannelHandlerContext context) {
+        if (unacknowledgedPing != null) encoder().writePing(context, true, unacknowledgedPing, context.newPromise());
+        unacknowledgedPing = null;
+    }
+
     /** Counts a frame that carries no request. */
     private boolean isFlood() {
         client.onDecoded();
@@ -340,6 +362,17 @@ final class Http2Handler extends Http2ConnectionHandler {
             unreadPingAcks = context.channel().isWritable() ? 0 : unreadPingAcks + 1;
             if (unreadPingAcks > MAX_UNREAD_PING_ACKS) throw flood();
             onIdleFrame();
+            acknowledgePing(context);
+            unacknowledgedPing = data;
+            if (pingAckScheduled) return;
+            pingAckScheduled = true;
+            client.schedule(
+                    () -> {
+                        pingAckScheduled = false;
+                        if (unacknowledgedPing != null) client.flushSoon();
+                        acknowledgePing(context);
+                    },
+                    PING_ACK_DELAY);
         }
 
         @Override
@@ -449,6 +482,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         @Override
         ChannelFuture writeData(ByteBuf bytes) {
+            acknowledgePing(context);
             return encoder().writeData(context, stream.id(), bytes, 0, false, context.newPromise());
         }
 

@@ -1,6 +1,5 @@
 package io.actd.persistence.mvcc;
 
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
@@ -35,7 +34,8 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache) {
         var misses = new ArrayList<Miss>(0);
         for (int i = 0; i < keyValues.length; i++) {
             var record = new byte[selection.recordBytes(i)];
-            if (copyIfCached(selection, i, record, 0, misses)) keyValues[i] = KeyValueDecoder.parse(record);
+            if (copyIfCached(selection, i, ByteBuffer.wrap(record), 0, misses))
+                keyValues[i] = KeyValueDecoder.parse(record);
         }
         if (cachedOnly && !misses.isEmpty()) throw new CacheMissException();
         boolean complete = misses.isEmpty()
@@ -43,25 +43,22 @@ record KeyValueReader(BufferedBackend backend, RecordCache cache) {
         return complete ? Arrays.asList(keyValues) : null;
     }
 
-    /** Like {@link #getAll}, but returns the key-values as the protobuf field with this number, without decoding them. */
-    byte @Nullable [] getEncoded(RangeSelection selection, int field) {
-        int bytes = 0;
-        for (int i = 0; i < selection.size(); i++)
-            bytes += CodedOutputStream.computeUInt32Size(field, selection.recordBytes(i)) + selection.recordBytes(i);
-        var encoded = ByteBuffer.allocate(bytes);
+    /** Like {@link #getAll}, but writes the key-values as the protobuf field with this number, without decoding them. */
+    @Nullable
+    ByteBuffer writeAll(RangeSelection selection, int field, ByteBuffer encoded) {
         var offsets = new int[selection.size()];
         var misses = new ArrayList<Miss>(0);
         for (int i = 0; i < offsets.length; i++) {
             KeyHistory.putVarint(encoded, (long) field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
             KeyHistory.putVarint(encoded, selection.recordBytes(i));
             offsets[i] = encoded.position();
-            copyIfCached(selection, i, encoded.array(), offsets[i], misses);
+            copyIfCached(selection, i, encoded, offsets[i], misses);
             encoded.position(offsets[i] + selection.recordBytes(i));
         }
-        return fetch(misses, (record, position) -> encoded.put(offsets[position], record)) ? encoded.array() : null;
+        return fetch(misses, (record, position) -> encoded.put(offsets[position], record)) ? encoded : null;
     }
 
-    private boolean copyIfCached(RangeSelection selection, int at, byte[] target, int offset, List<Miss> misses) {
+    private boolean copyIfCached(RangeSelection selection, int at, ByteBuffer target, int offset, List<Miss> misses) {
         boolean cached = cache.copyTo(selection.main(at), selection.sub(at), target, offset, selection.recordBytes(at));
         if (!cached) misses.add(new Miss(selection.main(at), selection.sub(at), at));
         return cached;

@@ -80,9 +80,18 @@ public final class PagedRange {
         return txn.fetch(select(limit, maxBytes));
     }
 
-    /** Like {@link #next(long, long)}, but returns the page as the repeated protobuf field with this number. */
-    public byte[] nextEncoded(int field, long limit, long maxBytes) {
-        return txn.validated(txn.store.records.getEncoded(select(limit, maxBytes), field));
+    /** Like {@link #next(long, long)}, for the repeated protobuf field with this number. The records are read when it is written. */
+    public Encoding nextEncoded(int field, long limit, long maxBytes) {
+        var page = select(limit, maxBytes);
+        long bytes = 0;
+        for (int i = 0; i < page.size(); i++) bytes += Size.fieldBytesOf(page.recordBytes(i));
+        return txn.validated(new Encoding(
+                Math.toIntExact(bytes), buffer -> txn.validated(txn.store.records.writeAll(page, field, buffer))));
+    }
+
+    /** Returns the keys after the last full page of an ascending range. */
+    public KeyRange remaining() {
+        return lastKey == null ? range : range.after(lastKey);
     }
 
     /** Starts again at the first page. */

@@ -64,7 +64,7 @@ final class RecordCache {
         for (int slot = first + 1; slot < first + WAYS; slot++) {
             if (positions.get(slot) < positions.get(oldest)) oldest = slot;
         }
-        positions.setRelease(oldest, position);
+        positions.setRelease(oldest, position | tag(main, sub));
     }
 
     /**
@@ -72,13 +72,13 @@ final class RecordCache {
      *
      * @param length the length of the record, as the index has it
      */
-    boolean copyTo(long main, int sub, byte[] target, int offset, int length) {
+    boolean copyTo(long main, int sub, ByteBuffer target, int offset, int length) {
         long position = find(main, sub, length);
         if (position == ABSENT) return false;
         for (int done = 0; done < length; ) {
             long from = position + HEADER_BYTES + done;
             int part = Math.min(length - done, SEGMENT_BYTES - offset(from));
-            segments[segment(from)].get(offset(from), target, offset + done, part);
+            target.put(offset + done, segments[segment(from)], offset(from), part);
             done += part;
         }
         VarHandle.loadLoadFence();
@@ -88,8 +88,8 @@ final class RecordCache {
     private long find(long main, int sub, int length) {
         int first = firstSlot(main, sub);
         for (int slot = first; slot < first + WAYS; slot++) {
-            long position = positions.get(slot);
-            if (capacity == 0 || !isIntact(position)) continue;
+            long position = positions.get(slot) - tag(main, sub);
+            if (position % HEADER_BYTES != 0 || capacity == 0 || !isIntact(position)) continue;
             var header = segments[segment(position)];
             int at = offset(position);
             if (header.getLong(at) == main && header.getInt(at + 8) == sub && header.getInt(at + 12) == length)
@@ -100,6 +100,11 @@ final class RecordCache {
 
     private boolean isIntact(long position) {
         return end - position <= capacity;
+    }
+
+    /** The unused low bits of a slot. They save most visits to the headers of other records, each of which misses the CPU's cache. */
+    private static long tag(long main, int sub) {
+        return (main + sub) & (HEADER_BYTES - 1);
     }
 
     private int firstSlot(long main, int sub) {

@@ -1,7 +1,9 @@
 package io.actd.persistence.range;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadCompactedException;
@@ -10,6 +12,11 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +40,8 @@ public final class RangePages implements AutoCloseable {
     private @Nullable RangeResponse first;
 
     private boolean finished;
+    /** The array of a page that was sent. */
+    private final AtomicReference<byte @Nullable []> spare = new AtomicReference<>();
 
     /**
      * Reads nothing yet.
@@ -81,34 +90,12 @@ public final class RangePages implements AutoCloseable {
      *
      * @throws RequestException if the revision is not available, there is no memory for the chunk, or the store is closed
      */
-    public @Nullable RangeResponse next() {
+    public @Nullable Page next() {
         if (finished) return null;
-        var range = KeyRange.of(rest.getKey(), rest.getRangeEnd());
-        var page = read(range);
-        long pageBytes = Math.max(page.getSerializedSize(), (long) page.getKvsCount() * MvccStore.MIN_KEY_COST_BYTES);
-        reserveChunks(pageBytes);
-        if (first == null) first = page.toBuilder().clearKvs().build();
-        finished = !page.getMore() || page.getKvsCount() == rest.getLimit();
-        if (finished)
-            return page.toBuilder()
-                    .setHeader(first.getHeader())
-                    .setCount(first.getCount())
-                    .build();
-        rest.setKey(range.after(page.getKvsList().getLast().getKey()).key());
-        if (rest.getLimit() > 0) rest.setLimit(rest.getLimit() - page.getKvsCount());
-        if (rest.getRevision() <= 0) rest.setRevision(first.getHeader().getRevision());
-        return RangeResponse.newBuilder().addAllKvs(page.getKvsList()).build();
-    }
-
-    private RangeResponse read(KeyRange range) {
         while (true) {
             var store = stores.get();
-            long limit = store.readCost(range, revisionIn(store), rest.getLimit(), chunkBytes)
-                    .keyValues();
-            var page = rest.clone().setLimit(Math.max(1, limit)).build();
             try {
-                return (RangeResponse)
-                        DeferredResponse.ofRange(store, page, headers).readAll();
+                return read(store);
             } catch (ReadCompactedException e) {
                 // The next attempt reads at a newer revision, or reports the compaction.
             } catch (BackendClosedException e) {
@@ -117,8 +104,77 @@ public final class RangePages implements AutoCloseable {
         }
     }
 
+    /** Changes nothing if it throws. */
+    private Page read(MvccStore store) {
+        var range = KeyRange.of(rest.getKey(), rest.getRangeEnd());
+        long limit = Math.max(
+                1,
+                store.readCost(range, revisionIn(store), rest.getLimit(), chunkBytes)
+                        .keyValues());
+        var deferred =
+                DeferredResponse.ofRange(store, rest.clone().setLimit(limit).build(), headers);
+        var read = Objects.requireNonNull(deferred.reads().getFirst());
+        var scan = new RangeScan(store.optimisticRead(read.revision().complete()), read, bytes -> {});
+        var keyValues = scan.encodeAll(RangeResponse.KVS_FIELD_NUMBER);
+        var summary = scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
+                .build();
+        var whole = Objects.requireNonNullElse(first, summary);
+        boolean last = !summary.getMore() || limit == rest.getLimit();
+        reserveChunks(Math.max(keyValues.length(), rest.getCountOnly() ? 0 : limit * MvccStore.MIN_KEY_COST_BYTES));
+        var end = last ? whole.toBuilder().setMore(summary.getMore()).build() : RangeResponse.getDefaultInstance();
+        var page = new Page(Encoding.concat(List.of(keyValues, Encoding.of(end))));
+
+        first = whole;
+        finished = last;
+        if (last) return page;
+        rest.setKey(scan.remaining().key());
+        if (rest.getLimit() > 0) rest.setLimit(rest.getLimit() - limit);
+        if (rest.getRevision() <= 0) rest.setRevision(whole.getHeader().getRevision());
+        return page;
+    }
+
+    /** One chunk, as an encoded {@link RangeResponse}. One thread at a time. */
+    public final class Page {
+        private final int sizeBytes;
+        private byte @Nullable [] bytes;
+        private @Nullable RangeResponse decoded;
+
+        private Page(Encoding content) {
+            sizeBytes = content.length();
+            var array = spare.getAndSet(null);
+            bytes = array != null && array.length >= sizeBytes ? array : new byte[sizeBytes];
+            content.writeTo(ByteBuffer.wrap(bytes));
+        }
+
+        public int sizeBytes() {
+            return sizeBytes;
+        }
+
+        /** Returns the bytes. Once they are written, a later page reuses their array, and this one must not be used. */
+        public Encoding encoding() {
+            if (decoded != null) return Encoding.of(decoded);
+            return new Encoding(sizeBytes, buffer -> {
+                buffer.put(Objects.requireNonNull(bytes), 0, sizeBytes);
+                spare.set(bytes);
+                bytes = null;
+            });
+        }
+
+        public RangeResponse decode() {
+            try {
+                if (decoded == null)
+                    decoded = RangeResponse.parser().parseFrom(Objects.requireNonNull(bytes), 0, sizeBytes);
+            } catch (InvalidProtocolBufferException e) {
+                throw new UncheckedIOException(e);
+            }
+            bytes = null;
+            return decoded;
+        }
+    }
+
     @Override
     public void close() {
+        spare.set(null);
         memory.close();
     }
 }

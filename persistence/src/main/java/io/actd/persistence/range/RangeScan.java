@@ -2,6 +2,8 @@ package io.actd.persistence.range;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import io.actd.persistence.mvcc.Encoding;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.PagedRange;
 import io.actd.persistence.mvcc.ReadTxn;
 import io.actd.persistence.range.DeferredResponse.Read;
@@ -65,6 +67,18 @@ public final class RangeScan {
         return isFinished() ? List.of() : next(Long.MAX_VALUE);
     }
 
+    /** Like {@link #readAll}, but returns the repeated protobuf field with this number. */
+    Encoding encodeAll(int field) {
+        return isAsStored(request)
+                ? pages.nextEncoded(field, limit(request), Long.MAX_VALUE)
+                : encode(field, readAll());
+    }
+
+    /** Returns the keys beyond the limit of an ascending, unfiltered range that has been read. */
+    KeyRange remaining() {
+        return pages.remaining();
+    }
+
     /** Sets {@code count} and {@code more} (spec RG-7, RG-8). Call it right after {@link #readAll} or {@link #measure}. */
     RangeResponse.Builder summarize(RangeResponse.Builder response) {
         long count = pages.count();
@@ -98,21 +112,21 @@ public final class RangeScan {
     }
 
     /** Like {@link #next}, but returns the page as the repeated protobuf field with this number. */
-    byte[] nextEncoded(int field, long maxBytes) {
+    Encoding nextEncoded(int field, long maxBytes) {
         var page = isAsStored(request)
                 ? pages.nextEncoded(field, limit(request), maxBytes)
                 : encode(field, next(maxBytes));
-        unsentBytes -= page.length;
-        boolean continues = !isFinished() && (page.length > 0 || hasFilters(request));
+        unsentBytes -= page.length();
+        boolean continues = !isFinished() && (page.length() > 0 || hasFilters(request));
         Invariant.check(
                 unsentBytes == 0 || (hasUnsent() && continues), "range-is-as-long-as-measured", unsentBytes, matched);
         return page;
     }
 
-    private static byte[] encode(int field, List<KeyValue> page) {
+    private static Encoding encode(int field, List<KeyValue> page) {
         int length = 0;
         for (var keyValue : page) length += CodedOutputStream.computeMessageSize(field, keyValue);
-        return ResponseReader.encode(length, out -> {
+        return Encoding.of(length, out -> {
             for (var keyValue : page) out.writeMessage(field, keyValue);
         });
     }

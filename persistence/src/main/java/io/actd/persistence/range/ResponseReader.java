@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.persistence.mvcc.ReadTxn;
 import io.actd.persistence.range.DeferredResponse.Read;
 import io.actd.protocol.EtcdError;
@@ -13,7 +14,6 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnResponse;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -95,29 +95,26 @@ public final class ResponseReader implements AutoCloseable {
     }
 
     /** Returns the next chunk, which may be empty, or null at the end. Call {@link #prepare} first. */
-    public byte @Nullable [] next() {
+    public @Nullable Encoding next() {
         return next(CHUNK_BYTES);
     }
 
-    public byte @Nullable [] next(long maxBytes) {
+    public @Nullable Encoding next(long maxBytes) {
         if (remaining.isEmpty()) return null;
-        var pieces = new ArrayList<byte[]>();
+        var pieces = new ArrayList<Encoding>();
         int length = 0;
         while (length < maxBytes && !remaining.isEmpty()) {
             pieces.add(
                     switch (remaining.element()) {
-                        case Encoded(var bytes) -> bytes;
+                        case Encoded(var bytes) -> Encoding.of(bytes);
                         case KeyValues(int field, var scan) -> scan.nextEncoded(field, maxBytes - length);
                     });
-            length += pieces.getLast().length;
+            length += pieces.getLast().length();
             // A full page ends the chunk, even if a filter has dropped all of it.
             if (remaining.element() instanceof KeyValues range && range.scan.hasUnsent()) break;
             remaining.remove();
         }
-        if (pieces.size() == 1) return pieces.getFirst();
-        return encode(length, out -> {
-            for (var piece : pieces) out.writeRawBytes(piece);
-        });
+        return Encoding.concat(pieces);
     }
 
     /** Appends the segments of a message in the order of its field numbers, and returns their length. */
@@ -153,13 +150,14 @@ public final class ResponseReader implements AutoCloseable {
             long inner =
                     add((Message) op.getField(ResponseOp.getDescriptor().findFieldByNumber(field)), reads, segments);
             long outer = prefixBytes(field, inner) + inner;
-            var prefix =
-                    encode(prefixBytes(TxnResponse.RESPONSES_FIELD_NUMBER, outer) + prefixBytes(field, inner), out -> {
-                        out.writeTag(TxnResponse.RESPONSES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                        out.writeUInt64NoTag(outer);
-                        out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                        out.writeUInt64NoTag(inner);
-                    });
+            var prefix = Encoding.of(
+                            prefixBytes(TxnResponse.RESPONSES_FIELD_NUMBER, outer) + prefixBytes(field, inner), out -> {
+                                out.writeTag(TxnResponse.RESPONSES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                                out.writeUInt64NoTag(outer);
+                                out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                                out.writeUInt64NoTag(inner);
+                            })
+                    .toByteArray();
             segments.set(prefixAt, new Encoded(prefix));
             bytes += prefix.length + inner;
         }
@@ -173,24 +171,6 @@ public final class ResponseReader implements AutoCloseable {
     private static long addEncoded(Message fields, List<Segment> segments) {
         segments.add(new Encoded(fields.toByteArray()));
         return fields.getSerializedSize();
-    }
-
-    /** Writes part of a protobuf encoding. */
-    public interface Encoder {
-        void writeTo(CodedOutputStream out) throws IOException;
-    }
-
-    /** Returns what the encoder writes, which must be exactly {@code length} bytes. */
-    static byte[] encode(int length, Encoder encoder) {
-        var target = new byte[length];
-        var out = CodedOutputStream.newInstance(target);
-        try {
-            encoder.writeTo(out);
-        } catch (IOException e) {
-            throw new IllegalStateException("a chunk is longer than its computed length", e);
-        }
-        out.checkNoSpaceLeft();
-        return target;
     }
 
     @Override

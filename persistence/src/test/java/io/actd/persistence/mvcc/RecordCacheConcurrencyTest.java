@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jetbrains.kotlinx.lincheck.Actor;
@@ -71,7 +72,7 @@ class RecordCacheConcurrencyTest {
 
         public Read read(int main) {
             var copy = new byte[RECORD_BYTES];
-            if (!cache.copyTo(main, 0, copy, 0, RECORD_BYTES)) return Read.MISS;
+            if (!cache.copyTo(main, 0, ByteBuffer.wrap(copy), 0, RECORD_BYTES)) return Read.MISS;
             return copy[0] == main && copy[RECORD_BYTES - 1] == main ? Read.HIT : Read.OTHER_BYTES;
         }
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,7 +42,7 @@ class RecordCacheTest {
         none.put(1, 0, new byte[0]);
 
         assertEquals(0, cache.allocatedBytes());
-        assertFalse(none.copyTo(1, 0, new byte[0], 0, 0));
+        assertFalse(none.copyTo(1, 0, ByteBuffer.wrap(new byte[0]), 0, 0));
     }
 
     /** Runs compiled code on real processors; {@link RecordCacheConcurrencyTest} controls the interleavings. */
@@ -72,7 +73,7 @@ class RecordCacheTest {
     private boolean isCached(long main) {
         var expected = record(main);
         var actual = new byte[expected.length];
-        boolean cached = cache.copyTo(main, 0, actual, 0, actual.length);
+        boolean cached = cache.copyTo(main, 0, ByteBuffer.wrap(actual), 0, actual.length);
         if (cached) assertArrayEquals(expected, actual);
         return cached;
     }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.range.RangePages;
 import io.actd.persistence.range.RangeScan;
@@ -102,7 +104,13 @@ class ResponseReaderTest {
                         MemoryBudgets.unlimited().reserve(),
                         commands.below(2000))) {
                     for (var chunk = pages.next(); chunk != null; chunk = pages.next()) {
-                        merged.mergeFrom(chunk);
+                        merged.mergeFrom(
+                                commands.below(2) == 0
+                                        ? chunk.decode()
+                                        : RecordCodec.parse(
+                                                RangeResponse.parser(),
+                                                chunk.encoding().toByteArray(),
+                                                Bucket.KEY));
                         machine.apply(commands.next(store.revision()));
                     }
                     assertEquals(expected, merged.build(), plain::toString);

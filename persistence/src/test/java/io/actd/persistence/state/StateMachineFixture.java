@@ -135,7 +135,8 @@ public final class StateMachineFixture implements AutoCloseable {
             var whole = reader.readAll();
             long sizeBytes = reader.prepare();
             var chunks = ByteString.EMPTY;
-            for (var chunk = reader.next(chunkBytes); chunk != null; chunk = reader.next(chunkBytes)) {
+            for (var next = reader.next(chunkBytes); next != null; next = reader.next(chunkBytes)) {
+                var chunk = next.toByteArray();
                 chunks = chunks.concat(ByteString.copyFrom(chunk));
             }
             var in = chunks.newCodedInput();

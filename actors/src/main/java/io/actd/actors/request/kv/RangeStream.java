@@ -14,8 +14,6 @@ import io.actd.persistence.state.kv.Range;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.RangeStreamResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -61,7 +59,7 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
 
         int maxBytes = call.processor().settings().limits().maxRequestBytes();
         var memory = new ReplyMemory(call);
-        Supplier<PullSource.Cursor<RangeResponse>> open = () -> {
+        Supplier<PullSource.Cursor<RangePages.Page>> open = () -> {
             var pages = new RangePages(member.state()::store, member::header, request, memory.reservation(), maxBytes);
             pages.reserve();
             return new PullSource.Cursor<>(pages::next, () -> call.releaseWhenSent(pages::close));
@@ -71,7 +69,6 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
                         () -> CompletableFuture.supplyAsync(() -> memory.run(Work.CHUNK, open), reads)
                                 .thenCompose(opened -> opened),
                         reads)
-                .map(page -> ResponseBody.of(
-                        RangeStreamResponse.newBuilder().setRangeResponse(page).build()));
+                .map(PageBody::new);
     }
 }

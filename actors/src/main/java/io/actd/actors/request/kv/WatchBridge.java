@@ -1,6 +1,5 @@
 package io.actd.actors.request.kv;
 
-import com.google.common.collect.Lists;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Limit;
 import io.actd.actors.request.ResponseBody;
@@ -153,7 +152,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
 
         @Override
         public void send(List<WatchResponse> responses) {
-            onBatch.invoke(new ArrayDeque<>(Lists.transform(responses, ResponseBody::of)));
+            onBatch.invoke(ResponseBody.ofBatch(responses));
         }
 
         @Override

@@ -6,13 +6,13 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.Encoding;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
 import io.actd.persistence.operation.Operation.Result;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.range.DeferredResponse.Read;
 import io.actd.persistence.range.ResponseHeaders;
-import io.actd.persistence.range.ResponseReader;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -80,7 +80,7 @@ final class ResultCodec {
         return encode(REVISION_ONLY, revision, out -> {});
     }
 
-    private static byte[] encode(int type, long number, ResponseReader.Encoder rest) {
+    private static byte[] encode(int type, long number, Encoding.Fields rest) {
         var bytes = ByteString.newOutput(BUFFER_BYTES);
         var out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
         try {
