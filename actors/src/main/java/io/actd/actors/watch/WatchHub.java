@@ -8,10 +8,12 @@ import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.EtcdError;
 import io.actd.raft.invariant.Invariant;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -36,7 +38,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * <p>Bounds: the unacknowledged live messages of a stream are limited in number and in bytes. At the limit all its
  * watches become unsynced, and the stream is notified of the revision from which it must read history (spec W-32). The
- * same happens to all streams at a revision whose events are omitted, or whose routing would need too much memory. The
+ * same happens to all streams at a revision whose events are omitted. If routing would need too much memory, it happens first to the client that
+ * uses the most. The
  * hub never waits for a slow stream.
  *
  * <p>Failures: if the hub fails, it fails all streams with an error that clients retry, and restarts at the store's
@@ -82,6 +85,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private final MemberMetrics metrics;
     private final WatcherGroup synced = new WatcherGroup();
     private final Map<ActorRef<WatchStream.Command>, Subscriber> subscribers = new LinkedHashMap<>();
+    private final Map<Object, ClientStreams> clients = new LinkedHashMap<>();
     /**
      * [volatile] All revisions up to this one were routed; monotonic. {@link #UNKNOWN} until a watch joins or a
      * revision is published.
@@ -126,7 +130,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             case Join join -> onJoin(join);
             case Leave leave -> onLeave(leave);
             case Handled handled -> onHandled(handled);
-            case GetPublished ask -> ask.stream().tell(new WatchStream.PublishedUpTo(publishedRevision, ask.manual()));
+            case GetPublished ask -> onGetPublished(ask);
             case WatcherCounts counts -> onWatcherCounts(counts);
         }
         return this;
@@ -148,7 +152,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
 
     private void onPublished(List<RevisionEvents> revisions) {
         long before = publishedRevision;
-        var reached = new ArrayList<Subscriber>();
+        var reached = new LinkedHashSet<Subscriber>();
         for (var revision : revisions) {
             reportedRevision = revision.revision();
             // Already in the store when the first watch joined: no watch has joined below.
@@ -160,26 +164,53 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                     revision.revision());
             publishedRevision = revision.revision();
             if (synced.isEmpty()) continue;
-            if (revision.isOmitted() || !synced.gather(revision, reached, settings.routingBytes())) {
-                lagAll(before + 1);
+            if (revision.isOmitted() || !route(revision, reached, before + 1)) {
+                lagAll(subscribers.values(), before + 1);
             }
         }
         for (var subscriber : reached) {
             if (!subscriber.hasRegistrations()) continue;
-            if (hasCapacity(subscriber)) deliver(subscriber);
-            else lag(subscriber, before + 1);
+            if (!hasCapacity(subscriber)) lag(subscriber, before + 1);
+            else if (subscriber.client.hasRoom()) deliver(subscriber);
+            else subscriber.client.waiting.add(subscriber);
         }
+    }
+
+    /** Returns false if the memory does not suffice, even without the client that uses the most. */
+    private boolean route(RevisionEvents revision, Set<Subscriber> reached, long firstOfBatch) {
+        if (synced.gather(revision, reached, settings.routingBytes())) return true;
+        var largest = clients.values().stream()
+                .map(client -> Map.entry(client, client.weightBytes()))
+                .max(Map.Entry.comparingByValue())
+                .orElseThrow();
+        lagAll(largest.getKey().all, firstOfBatch);
+        return synced.gather(revision, reached, settings.routingBytes());
     }
 
     /** One batch may always be in flight, however large. */
     private boolean hasCapacity(Subscriber subscriber) {
-        return subscriber.unhandledMessages == 0
+        boolean waits = subscriber.client.waiting.contains(subscriber);
+        if (waits && subscriber.deliveryCount() > settings.queue().responses()) return false;
+        return (subscriber.unhandledMessages == 0 && !waits)
                 || (subscriber.unhandledMessages < settings.live().messages()
                         && subscriber.unhandledBytes + subscriber.deliveryBytes()
                                 <= settings.live().bytes());
     }
 
+    private void deliverWaiting(ClientStreams client) {
+        while (client.hasRoom() && !client.waiting.isEmpty()) deliver(client.waiting.getFirst());
+    }
+
+    /** The response must follow all events up to its revision. */
+    private void onGetPublished(GetPublished request) {
+        var subscriber = subscribers.get(request.stream());
+        if (subscriber != null && subscriber.deliveryCount() > 0) deliver(subscriber);
+        request.stream().tell(new WatchStream.PublishedUpTo(publishedRevision, request.manual()));
+    }
+
     private void deliver(Subscriber subscriber) {
+        subscriber.client.waiting.remove(subscriber);
+        subscriber.client.busy.add(subscriber);
         long bytes = subscriber.deliveryBytes();
         subscriber.unhandledMessages++;
         subscriber.unhandledBytes += bytes;
@@ -187,13 +218,16 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     }
 
     private void lag(Subscriber subscriber, long from) {
-        synced.release(subscriber, subscriber.takeDeliveries());
+        var unsent = subscriber.takeDeliveries();
+        subscriber.client.waiting.remove(subscriber);
+        synced.release(subscriber, unsent);
         synced.leaveAll(subscriber);
-        subscriber.stream.tell(new WatchStream.Lagging(from));
+        subscriber.stream.tell(new WatchStream.Lagging(
+                unsent.isEmpty() ? from : Math.min(from, unsent.getFirst().revision())));
     }
 
-    private void lagAll(long from) {
-        for (var subscriber : subscribers.values()) {
+    private void lagAll(Collection<Subscriber> streams, long from) {
+        for (var subscriber : streams) {
             if (subscriber.hasRegistrations()) lag(subscriber, from);
         }
     }
@@ -202,7 +236,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         Invariant.check(revision >= reportedRevision, "watch-restored-not-back", reportedRevision, revision);
         reportedRevision = revision;
         if (revision <= publishedRevision) return; // already in the store when the first watch joined
-        lagAll(publishedRevision + 1);
+        lagAll(subscribers.values(), publishedRevision + 1);
         publishedRevision = revision;
     }
 
@@ -220,13 +254,16 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var self = getContext().getSelf();
         var own = new WatchSource(
                 source.store(), source.headers(), open.sink().executor().orElse(source.blocking()));
+        var client = clients.computeIfAbsent(open.sink().client(), key -> new ClientStreams(settings.forNewClient()));
         var stream = getContext()
                 .spawn(
-                        WatchStream.create(own, settings, metrics, progressPeriod(number), open.sink(), self),
+                        WatchStream.create(own, client.settings, metrics, progressPeriod(number), open.sink(), self),
                         "watch-stream-" + number,
                         DispatcherSelector.sameAsParent());
         getContext().watch(stream);
-        subscribers.put(stream, new Subscriber(stream, open.sink()));
+        var subscriber = new Subscriber(stream, open.sink(), client);
+        subscribers.put(stream, subscriber);
+        client.all.add(subscriber);
         reportCounts();
         open.opened().complete(stream);
     }
@@ -261,6 +298,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         subscriber.unhandledMessages--;
         subscriber.unhandledBytes -= handled.live().bytes();
         synced.release(subscriber, handled.live().deliveries());
+        if (subscriber.unhandledMessages == 0) subscriber.client.busy.remove(subscriber);
+        deliverWaiting(subscriber.client);
     }
 
     private void onWatcherCounts(WatcherCounts counts) {
@@ -277,6 +316,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var subscriber = subscribers.remove(stream);
         if (subscriber == null) return;
         synced.remove(subscriber);
+        subscriber.client.remove(subscriber);
+        if (subscriber.client.all.isEmpty()) clients.remove(subscriber.sink.client());
+        deliverWaiting(subscriber.client);
         watches -= subscriber.watches;
         slowWatches -= subscriber.slowWatches;
         reportCounts();

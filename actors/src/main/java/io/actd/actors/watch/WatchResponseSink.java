@@ -19,6 +19,11 @@ public interface WatchResponseSink {
     /** Sends a non-empty batch of responses, in order. */
     void send(List<WatchResponse> responses);
 
+    /** Returns a key that never changes, and is equal for the streams of one client. */
+    default Object client() {
+        return this;
+    }
+
     /**
      * Sends a response that is too large to keep in memory. The default reads it all at once, which suits only sinks
      * that watch single keys.

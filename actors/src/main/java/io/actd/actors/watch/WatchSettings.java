@@ -16,7 +16,7 @@ public record WatchSettings(
         BufferLimit buffer,
         PageLimit page,
         ResponseLimits response,
-        MemoryBudgets.Share budget) {
+        WatchMemory budget) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
@@ -57,15 +57,18 @@ public record WatchSettings(
                 new BufferLimit(1024, 2 * MIB),
                 new PageLimit(1000, 256 * KIB),
                 new ResponseLimits(maxRequestBytes + 512 * KIB, 8 * MIB, Integer.MAX_VALUE),
-                memory.of(MemoryBudgets.Budget.WATCHES));
+                new WatchMemory(memory.of(MemoryBudgets.Budget.WATCHES)));
+    }
+
+    /** Returns the settings for the streams of another client. */
+    WatchSettings forNewClient() {
+        return new WatchSettings(progressInterval, live, queue, buffer, page, response, budget.forNewClient());
     }
 
     /** Returns the part of a per-stream byte limit that applies now. It shrinks as the {@link #budget} fills up. */
     long fairShare(long bytes) {
-        long used = budget.usedBytes();
-        long limit = budget.limitBytes();
-        long share = used < limit / 2 ? limit / 4 : used < limit ? limit / 256 : 0;
-        return Math.min(bytes, Math.max(share, MIN_BYTES));
+
+        return Math.min(bytes, Math.max(budget.streamLimitBytes(), MIN_BYTES));
     }
 
     /** Like {@link #fairShare}, for the events of one response in memory. Only a {@link RevisionFragmenter} makes fragments. */

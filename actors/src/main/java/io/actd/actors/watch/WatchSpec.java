@@ -2,6 +2,7 @@ package io.actd.actors.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import io.actd.persistence.mvcc.CacheMissException;
 import io.actd.persistence.mvcc.HistoryReader;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
@@ -16,6 +17,7 @@ import io.actd.protocol.mvcc.Event;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,10 +89,24 @@ record WatchSpec(
 
     /** Applies the filters to events of one revision inside the range, and adds previous key-values if requested. May read the store. */
     List<Event> select(List<Event> events, long revision, MvccStore store) {
+        return select(events, selected -> store.history(revision, true).withPrevious(selected));
+    }
+
+    /** Like {@link #select}, but returns null instead of reading the disk. */
+    @Nullable
+    List<Event> selectCached(List<Event> events, long revision, MvccStore store) {
+        try {
+            return select(events, selected -> store.history(revision, true).withCachedPrevious(selected));
+        } catch (CacheMissException e) {
+            return null;
+        }
+    }
+
+    private List<Event> select(List<Event> events, UnaryOperator<List<Event>> addPrevious) {
         var selected =
                 puts && deletes ? events : events.stream().filter(this::wants).toList();
         try {
-            return prevKv ? store.history(revision, true).withPrevious(selected) : selected;
+            return prevKv ? addPrevious.apply(selected) : selected;
         } catch (ReadCompactedException e) {
             return selected; // spec W-12
         }

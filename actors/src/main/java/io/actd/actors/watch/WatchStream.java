@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -44,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A revision that is too large to keep in memory, or needs fragments, is streamed from the store, for one watch
  * at a time ({@link RevisionFragmenter}). That watch is unsynced meanwhile, and all other responses wait.
+ *
+ * <p>The actor never reads the disk. While previous key-values of a live event are read for it, it stashes the messages that
+ * could overtake that event. Their senders bound them.
  *
  * <p>Failures: the stream stops and the hub fails its RPC. If the store loses a partly sent revision, the stream fails
  * the RPC itself.
@@ -106,6 +111,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             @Nullable DeferredWatchResponse response,
             @Nullable Throwable failure) implements Command {}
 
+    /** The events of a delivery with their previous key-values, which were not cached. */
+    private record Loaded(
+            Watcher watch,
+            long revision,
+            @Nullable List<Event> events,
+            @Nullable Throwable failure) implements Command {}
+
     /** The large revision that is being sent. */
     private static final class Transfer {
         final Watcher watch;
@@ -144,6 +156,16 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private final LiveEventBuffer liveBuffer;
     private final ProgressNotifier progress;
     private @Nullable Transfer transfer;
+    private @Nullable Future<?> historyRead;
+
+    /** Deliveries to handle before any other message. */
+    private final Deque<Iterator<Delivery>> undelivered = new ArrayDeque<>(1);
+
+    private final Deque<Command> stash = new ArrayDeque<>(0);
+    /** The message to acknowledge when {@link #undelivered} is empty. */
+    private @Nullable Live unacknowledged;
+    /** The memory for the {@link Loaded} that the stream waits for; 0 if there is none. */
+    private long loadingBytes;
 
     private final Deque<Request> requests = new ArrayDeque<>();
     /**
@@ -195,24 +217,38 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     @Override
     public Behavior<Command> onMessage(Command message) {
+        if (loadingBytes > 0
+                && !(message instanceof Loaded || message instanceof Delivered || message instanceof Closed)) {
+            stash.add(message);
+            return this;
+        }
+        for (var next = message; next != null; next = loadingBytes > 0 ? null : stash.poll()) {
+            if (!handle(next)) return Behaviors.stopped();
+        }
+        return this;
+    }
+
+    /** Returns false if the stream has ended. */
+    private boolean handle(Command message) {
         switch (message) {
             case Request request -> requests.add(request);
             case Delivered delivered -> outgoing.onDelivered();
             case Closed closed -> {
-                return Behaviors.stopped();
+                return false;
             }
             case Joined callback -> onJoined(callback);
             case Live live -> onLive(live);
             case Lagging lagging -> onLagging(lagging.fromRevision());
             case PublishedUpTo published -> onPublishedUpTo(published);
+            case Loaded loaded -> onLoaded(loaded);
             case Scanned scanned -> onScanned(scanned);
             case Measured measured -> {
-                if (!onMeasured(Objects.requireNonNull(transfer), measured)) return Behaviors.stopped();
+                if (!onMeasured(Objects.requireNonNull(transfer), measured)) return false;
             }
             case ProgressTick tick -> progress.tick();
         }
         makeProgress();
-        return this;
+        return true;
     }
 
     @Override
@@ -220,6 +256,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (!(signal instanceof PostStop)) return Behaviors.unhandled();
         outgoing.close();
         liveBuffer.close();
+        settings.budget().release(loadingBytes);
+        if (historyRead != null) historyRead.cancel(false);
         unsynced.releasePage();
         if (transfer != null) transfer.revision.close();
         return this;
@@ -227,7 +265,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     /** Does all work that is now possible: the last message may have freed capacity or added work. */
     private void makeProgress() {
+        deliverPending();
         outgoing.flush();
+        if (loadingBytes > 0) return;
         sendLargeRevision();
         while (current == null && !requests.isEmpty() && outgoing.hasCapacity()) onRequest(requests.remove());
         readHistory();
@@ -331,13 +371,25 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void onLive(Live live) {
-        for (var delivery : live.deliveries()) {
+        undelivered.add(live.deliveries().iterator());
+        unacknowledged = live;
+    }
+
+    private void deliverPending() {
+        while (loadingBytes == 0 && !undelivered.isEmpty()) {
+            if (!undelivered.element().hasNext()) {
+                undelivered.remove();
+                continue;
+            }
+            var delivery = undelivered.element().next();
             var watch = joined.get(delivery.number());
             if (watch == null) continue; // canceled, or unsynced and will find this in history
             if (watch.state != Watcher.State.HOLDING) deliver(watch, delivery);
             else if (!liveBuffer.offer(watch, delivery)) fallBehind(watch, watch.next);
         }
-        hub.tell(new WatchHub.Handled(self, live));
+        if (loadingBytes > 0 || unacknowledged == null) return;
+        hub.tell(new WatchHub.Handled(self, unacknowledged));
+        unacknowledged = null;
     }
 
     private void deliver(Watcher watch, Delivery delivery) {
@@ -359,9 +411,31 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
                 && heapBytes <= MAX_SHARED_GROWTH * delivery.bytes();
         var events = shareable ? delivery.withPrevKv().get() : null;
         if (events == null)
-            events = source.read(store -> watch.spec.select(delivery.events(), delivery.revision(), store));
+            events = watch.spec.selectCached(
+                    delivery.events(), delivery.revision(), source.store().get());
+        if (events == null) {
+            load(watch, delivery, heapBytes);
+            return;
+        }
         if (shareable) delivery.withPrevKv().set(events);
         send(watch, delivery.revision(), events);
+    }
+
+    private void load(Watcher watch, Delivery delivery, long heapBytes) {
+        loadingBytes = heapBytes;
+        settings.budget().acquire(heapBytes);
+        var read = CompletableFuture.supplyAsync(
+                () -> source.read(store -> watch.spec.select(delivery.events(), delivery.revision(), store)),
+                source.blocking());
+        getContext().pipeToSelf(read, (events, failure) -> new Loaded(watch, delivery.revision(), events, failure));
+    }
+
+    private void onLoaded(Loaded loaded) {
+        settings.budget().release(loadingBytes);
+        loadingBytes = 0;
+        if (loaded.events() == null)
+            throw new IllegalStateException("previous key-values could not be read", loaded.failure());
+        send(loaded.watch(), loaded.revision(), loaded.events());
     }
 
     private void send(Watcher watch, long headerRevision, List<Event> events) {
@@ -396,6 +470,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         var page = unsynced.beginPage(outgoing.capacity());
         if (page == null) return;
         var read = CompletableFuture.supplyAsync(() -> source.read(page::run), source.blocking());
+        historyRead = read;
         getContext().pipeToSelf(read, Scanned::new);
     }
 
@@ -437,9 +512,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void goLive(Watcher watch) {
         watch.state = Watcher.State.LIVE;
-        for (var delivery : liveBuffer.drain(watch)) {
-            if (watch.state == Watcher.State.LIVE) deliver(watch, delivery);
-        }
+        undelivered.add(liveBuffer.drain(watch).iterator());
     }
 
     /** Spec W-25; the ID can be reused immediately (spec W-26). */

@@ -34,8 +34,9 @@ final class WatcherGroup {
     static final class Subscriber {
         final ActorRef<WatchStream.Command> stream;
         final WatchResponseSink sink;
+        final ClientStreams client;
         private final Map<Long, Registration> registrations = new LinkedHashMap<>();
-        /** Deliveries of the current batch. */
+        /** Deliveries that are not sent yet. */
         private List<Delivery> deliveries = new ArrayList<>();
 
         private long deliveryBytes;
@@ -50,7 +51,8 @@ final class WatcherGroup {
 
         int slowWatches;
 
-        Subscriber(ActorRef<WatchStream.Command> stream, WatchResponseSink sink) {
+        Subscriber(ActorRef<WatchStream.Command> stream, WatchResponseSink sink, ClientStreams client) {
+            this.client = client;
             this.stream = stream;
             this.sink = sink;
         }
@@ -59,11 +61,20 @@ final class WatcherGroup {
             return !registrations.isEmpty();
         }
 
+        /** Returns the heap of its deliveries, and of one more for each of its watches. */
+        long weightBytes() {
+            return routingBytes + (long) registrations.size() * DELIVERY_BYTES;
+        }
+
+        int deliveryCount() {
+            return deliveries.size();
+        }
+
         long deliveryBytes() {
             return deliveryBytes;
         }
 
-        /** Removes and returns the deliveries of the current batch. */
+        /** Removes and returns the deliveries that are not sent yet. */
         List<Delivery> takeDeliveries() {
             var taken = deliveries;
             deliveries = new ArrayList<>();
@@ -118,12 +129,12 @@ final class WatcherGroup {
     }
 
     /**
-     * Adds one delivery for each watch that the revision touches. Subscribers that had no delivery yet are added to
+     * Adds one delivery for each watch that the revision touches. Their subscribers are added to
      * {@code reached}.
      *
      * @return false, with no delivery added, if all deliveries together would use more than {@code maxBytes} of heap
      */
-    boolean gather(RevisionEvents revision, List<Subscriber> reached, long maxBytes) {
+    boolean gather(RevisionEvents revision, Set<Subscriber> reached, long maxBytes) {
         var capacity = new long[] {maxBytes - routingBytes};
         for (var event : revision.events()) {
             if (capacity[0] < 0) break;
@@ -147,13 +158,13 @@ final class WatcherGroup {
         return fits;
     }
 
-    private void add(Interest interest, long revision, List<Event> gathered, List<Subscriber> reached) {
+    private void add(Interest interest, long revision, List<Event> gathered, Set<Subscriber> reached) {
         var events = List.copyOf(gathered);
         long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
         var withPrevKv = new AtomicReference<@Nullable List<Event>>();
         for (var registration : interest.registrations) {
             var subscriber = registration.subscriber();
-            if (subscriber.deliveries.isEmpty()) reached.add(subscriber);
+            reached.add(subscriber);
             subscriber.deliveries.add(new Delivery(registration.number(), revision, events, bytes, withPrevKv));
             subscriber.deliveryBytes += bytes;
             subscriber.routingBytes += routingBytes(events);

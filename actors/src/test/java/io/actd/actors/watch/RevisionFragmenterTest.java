@@ -204,7 +204,7 @@ class RevisionFragmenterTest {
         fixture.put("k", "v".repeat(200_000));
         client.expect(0, "PUT k@2");
         fixture.await(() -> stalled.stream().allMatch(each -> each.stored.get() == 1));
-        assertFalse(settings.budget().isFull());
+        assertTrue(settings.budget().usedBytes() < settings.budget().limitBytes());
         stalled.forEach(WatchClient::close);
     }
 

@@ -32,6 +32,16 @@ final class WatchClient implements WatchResponseSink {
     private volatile @Nullable ActorRef<WatchStream.Command> stream;
     private boolean reading = true;
     private @Nullable List<WatchResponse> unread;
+    private final String name;
+
+    WatchClient(String name) {
+        this.name = name;
+    }
+
+    @Override
+    public Object client() {
+        return name;
+    }
 
     @Override
     public synchronized void send(List<WatchResponse> responses) {

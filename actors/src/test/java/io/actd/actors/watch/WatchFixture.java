@@ -50,8 +50,8 @@ final class WatchFixture implements AutoCloseable {
     }
 
     /** The memory share for all streams together, with a heap of that size. */
-    static MemoryBudgets.Share waiting(long heapBytes) {
-        return MemoryBudgets.ofHeap(heapBytes).of(MemoryBudgets.Budget.WATCHES);
+    static WatchMemory waiting(long heapBytes) {
+        return new WatchMemory(MemoryBudgets.ofHeap(heapBytes).of(MemoryBudgets.Budget.WATCHES));
     }
 
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
@@ -113,7 +113,12 @@ final class WatchFixture implements AutoCloseable {
 
     /** Opens a Watch RPC. */
     WatchClient open() {
-        var client = new WatchClient();
+        return open("default");
+    }
+
+    /** Opens a Watch RPC of this client. */
+    WatchClient open(String name) {
+        var client = new WatchClient(name);
         var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
         hub.tell(new WatchHub.Open(client, opened));
         client.attach(opened.orTimeout(10, TimeUnit.SECONDS).join());

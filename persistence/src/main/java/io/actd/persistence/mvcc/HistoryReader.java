@@ -129,10 +129,19 @@ public final class HistoryReader implements AutoCloseable {
 
     /** Returns the events with their {@code prev_kv}, if the reader was opened for that. */
     public List<Event> withPrevious(List<Event> events) {
+        return withPrevious(events, txn);
+    }
+
+    /** Like {@link #withPrevious(List)}, but does not block: throws {@link CacheMissException} instead. */
+    public List<Event> withCachedPrevious(List<Event> events) {
+        return withPrevious(events, txn.store.cachedRead(txn.oldestRevision));
+    }
+
+    private List<Event> withPrevious(List<Event> events, ReadTxn records) {
         var selection = new RangeSelection();
         var found = new boolean[events.size()];
         for (int i = 0; i < found.length; i++) found[i] = selectPrevious(events.get(i), selection);
-        var previous = txn.fetch(selection).iterator();
+        var previous = records.fetch(selection).iterator();
         var complete = new ArrayList<>(events);
         for (int i = 0; i < found.length; i++) {
             if (found[i])

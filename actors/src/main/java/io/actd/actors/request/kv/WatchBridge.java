@@ -5,6 +5,7 @@ import io.actd.actors.request.Limit;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RoleLimits;
 import io.actd.actors.request.RpcException;
+import io.actd.actors.scheduler.Client;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
@@ -58,9 +59,11 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
     private final Outlet<ResponseBody> out = Outlet.create("WatchBridge.out");
     private final FlowShape<WatchRequest, ResponseBody> shape = FlowShape.of(in, out);
     private final Call call;
+    private final Client client;
 
     WatchBridge(Call call) {
         this.call = call;
+        this.client = call.client();
     }
 
     /** The keys count twice: the hub keeps those of the first watch on a range for as long as the range has any watch. */
@@ -153,6 +156,11 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, ResponseBody>
         @Override
         public void send(List<WatchResponse> responses) {
             onBatch.invoke(ResponseBody.ofBatch(responses));
+        }
+
+        @Override
+        public Object client() {
+            return client;
         }
 
         @Override
