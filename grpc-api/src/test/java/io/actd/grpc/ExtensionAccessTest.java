@@ -19,6 +19,9 @@ import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.auth.Permission;
@@ -33,9 +36,12 @@ import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.raft.Payload;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +65,12 @@ class ExtensionAccessTest {
         lease(4);
         lease(5, "queue/5");
         lease(6, "bob/lock/6");
+        lease(
+                7,
+                IntStream.rangeClosed(0, 70)
+                        .mapToObj(i -> i < 70 ? "ann/mixed/" + i : "bob/mixed")
+                        .toArray(String[]::new));
+        lease(10, IntStream.range(0, 70).mapToObj(i -> "ann/own/" + i).toArray(String[]::new));
         var auth = AuthGrpc.newBlockingStub(server.channel());
         auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("ann").build());
         for (var range : List.of(List.of("ann/", "ann0"), List.of("queue/5", ""), List.of("exact", ""))) {
@@ -157,6 +169,26 @@ class ExtensionAccessTest {
         assertEquals(
                 List.of(1, 0), visible.stream().map(LeaseInfo::getLocksCount).toList());
         assertEquals(5, leases(ann, 2).getNextPageToken().asReadOnlyByteBuffer().getLong());
+    }
+
+    @Test
+    void leaseHasManyKeys_renewalAndListNeedAllOfThem() {
+        assertEquals(600, renew(10));
+        assertEquals(DENIED, errorOf(() -> renew(7)));
+        var stub = LeaseGrpc.newBlockingStub(ann);
+        var withKeys = LeaseTimeToLiveRequest.newBuilder().setKeys(true);
+        assertEquals(70, stub.leaseTimeToLive(withKeys.setID(10).build()).getKeysCount());
+        assertEquals(
+                DENIED, errorOf(() -> stub.leaseTimeToLive(withKeys.setID(7).build())));
+    }
+
+    private static long renew(long lease) {
+        return ClientCalls.blockingUnaryCall(
+                        ann,
+                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        CallOptions.DEFAULT,
+                        LeaseKeepAliveRequest.newBuilder().setID(lease).build())
+                .getTTL();
     }
 
     private static long put(Channel user, String key, String option, String value) {

@@ -190,8 +190,8 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
-        member.timeToLive(leaseId, keys, callback);
+    public void timeToLive(long leaseId, ResponseCallback callback) {
+        member.timeToLive(leaseId, callback);
     }
 
     @Override

@@ -23,7 +23,7 @@ public enum Feature {
     CLOCK_CORRECTIONS(8, "0.1.1"),
     /** Requests that are forwarded to the leader, and their responses, travel in batches. */
     BATCHED_FORWARDING(9, "0.1.1"),
-    /** Quotas of roles, and limits on the history, leases and request IDs of tenants. */
+    /** Quotas of roles, and limits on the history, leases and request IDs of tenants. The entry that grants a lease identifies its client. */
     TENANT_QUOTAS(10, "0.1.1");
 
     private final int level;

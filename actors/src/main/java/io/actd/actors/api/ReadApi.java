@@ -26,14 +26,6 @@ public interface ReadApi {
     /** The executor for blocking reads, such as hashes and MVCC history. */
     Executor blockingExecutor();
 
-    /**
-     * The executor that reads large responses chunk by chunk. Its low parallelism keeps full listings from starving
-     * other clients.
-     */
-    default Executor listExecutor() {
-        return blockingExecutor();
-    }
-
     /** This member's memory budgets. Reserve from them before buffering data for a client. */
     MemoryBudgets memory();
 

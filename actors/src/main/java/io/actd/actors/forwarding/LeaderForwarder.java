@@ -7,7 +7,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -49,8 +48,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link PeerRequest} and
  * {@link PeerResponse}, and the guardian sends {@link LeaderChanged}.
  *
- * <p>Limits: {@link #MAX_PENDING} requests, beyond which they fail with {@link EtcdError#TOO_MANY_REQUESTS}. Each waits
- * for at most the request timeout.
+ * <p>Limits: the senders bound their requests, for each client. Each waits for at most the request timeout.
  *
  * <p>On failure: restarted; pending requests fail.
  */
@@ -64,16 +62,6 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
      * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest or MemberPromoteRequest
      */
     public record Forward(Message request, ResponseCallback reply) implements Command {
-        /** Omits the request for a lease's keys, which may be many: this member lists them itself. */
-        private Message forwarded() {
-            return request instanceof LeaseTimeToLiveRequest message
-                    ? message.toBuilder().clearKeys().build()
-                    : request;
-        }
-
-        private boolean wantsKeys() {
-            return request instanceof LeaseTimeToLiveRequest message && message.getKeys();
-        }
 
         private boolean isPromotion() {
             return request instanceof MemberPromoteRequest;
@@ -106,8 +94,6 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         INSTANCE
     }
 
-    private static final int MAX_PENDING = 10_000;
-
     /** A batch of this size is small enough to be exempt from the byte limit of a busy channel. */
     private static final int MAX_BATCH = 48;
 
@@ -132,7 +118,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private final MemberApi member;
     private final BiConsumer<Long, ResponseCallback> promoter;
     private final ActorRef<Lessor.Command> lessor;
-    private final LeaseListings listings;
+
     private final PeerTransport peers;
     private final Clock clock;
     private final long resendNanos;
@@ -155,7 +141,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         this.member = member;
         this.promoter = promoter;
         this.lessor = lessor;
-        this.listings = new LeaseListings(member);
+
         this.peers = peers;
         this.clock = clock;
         this.resendNanos = config.electionTimeout().toNanos();
@@ -235,10 +221,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     // ---- local requests
 
     private void onForward(Forward forward) {
-        if (pending.size() >= MAX_PENDING) {
-            forward.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
-            return;
-        }
+
         var call = new PendingRequest(
                 forward, clock.nanoTime(), member.state().store().revision());
         send(register(call), call);
@@ -262,7 +245,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         call.sentTo = leader;
         call.sentNanos = clock.nanoTime();
 
-        enqueue(new LeaderRequest(member.memberId(), leader, id, call.forward.forwarded()));
+        enqueue(new LeaderRequest(member.memberId(), leader, id, call.forward.request()));
     }
 
     /** Called on any thread. */
@@ -295,9 +278,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         if (leaderResponse.error() == null) {
             pending.remove(leaderResponse.requestId());
             var response = decodeResponse(call, leaderResponse.response());
-            if (call.forward.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
-                listings.addCommittedKeys(lease, call.forward.reply());
-            else call.forward.reply().complete(Outcome.success(response));
+            call.forward.reply().complete(Outcome.success(response));
         } else if (isRetried(call, leaderResponse.error())) {
             if (leaderResponse.from() != call.sentTo)
                 return; // stale: the request has since been sent to another leader
@@ -308,11 +289,11 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         }
     }
 
-    /** True if the leadership has moved. A keep-alive also waits for a busy leader, because an error would end its stream. */
+    /** True if the leadership has moved. A request about a lease also waits for a leader that other clients keep busy. */
     private static boolean isRetried(PendingRequest call, EtcdError error) {
         return switch (error) {
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;
-            case TOO_MANY_REQUESTS -> call.forward.request() instanceof LeaseKeepAliveRequest;
+            case TOO_MANY_REQUESTS -> !call.forward.isPromotion();
             default -> false;
         };
     }
@@ -372,8 +353,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private void serveLocally(MessageLite request, ResponseCallback callback) {
         switch (request) {
             case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
-            case LeaseTimeToLiveRequest message ->
-                lessor.tell(new Lessor.TimeToLive(message.getID(), message.getKeys(), callback));
+            case LeaseTimeToLiveRequest message -> lessor.tell(new Lessor.TimeToLive(message.getID(), callback));
             case MemberPromoteRequest promote -> promoter.accept(promote.getID(), callback);
             default -> throw new IllegalArgumentException(request.getClass().getName());
         }

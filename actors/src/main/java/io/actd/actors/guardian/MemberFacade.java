@@ -76,7 +76,7 @@ final class MemberFacade implements MemberApi {
     private final RequestIdGenerator requestIds;
     private final PendingResponses pending;
     private final Executor blockingExecutor;
-    private final Executor listExecutor;
+
     private final PeerConnections connections;
     private final MemberMetrics metrics;
     private final @Nullable ReconfigurationChecks checks;
@@ -109,7 +109,6 @@ final class MemberFacade implements MemberApi {
         this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
         this.pending = pending;
         this.blockingExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.reads-dispatcher"));
-        this.listExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
     }
 
     /** Publishes the applied state; the actors that read it may start afterwards. */
@@ -211,8 +210,8 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
-        forward(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(keys), callback);
+    public void timeToLive(long leaseId, ResponseCallback callback) {
+        forward(LeaseTimeToLiveRequest.newBuilder().setID(leaseId), callback);
     }
 
     @Override
@@ -380,11 +379,6 @@ final class MemberFacade implements MemberApi {
     @Override
     public Executor blockingExecutor() {
         return blockingExecutor;
-    }
-
-    @Override
-    public Executor listExecutor() {
-        return listExecutor;
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.actd.actors.lease;
 
+import io.actd.actors.scheduler.Client;
+import io.actd.actors.scheduler.FairQueue;
+import io.actd.actors.scheduler.Flow;
+import io.actd.persistence.operation.Operation.Priority;
 import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,8 @@ final class LeaseExpiryQueue {
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final NavigableSet<TrackedLease> order = new TreeSet<>(BY_QUEUE_TIME);
+    /** Leases that wait for their revocation. Clients take turns, and so do the TTLs of a client. */
+    private final FairQueue<TrackedLease> expired = new FairQueue<>();
     /** Leases that are long enough to be checkpointed. All have the same interval, so insertion order is time order. */
     private final Set<TrackedLease> checkpointSchedule = new LinkedHashSet<>();
 
@@ -67,7 +74,8 @@ final class LeaseExpiryQueue {
         long earliestMicros = 0;
         for (var lease : all) {
             long micros = Math.max(earliestMicros, lease.expiresAt * 1000);
-            lease.expiresAt = (micros + 999) / 1000;
+            lease.spreadMillis = (micros + 999) / 1000 - lease.expiresAt;
+            lease.expiresAt += lease.spreadMillis;
             earliestMicros = micros + 1_000_000 / SPREAD_PER_SECOND;
         }
     }
@@ -97,7 +105,7 @@ final class LeaseExpiryQueue {
     }
 
     /** Adds a granted lease. If the ID is already tracked, its TTL restarts. */
-    void grant(long leaseId, long ttlSeconds, long grantId, long now) {
+    TrackedLease grant(long leaseId, long ttlSeconds, long grantId, long now) {
         var before = leases.get(leaseId);
         var lease = new TrackedLease(leaseId, ttlSeconds, grantId);
         if (before != null) {
@@ -106,6 +114,7 @@ final class LeaseExpiryQueue {
         }
         lease.expiresAt = expiryOf(now, ttlSeconds);
         track(lease, now);
+        return lease;
     }
 
     /** Removes a lease and returns it; null if it is unknown. */
@@ -120,23 +129,40 @@ final class LeaseExpiryQueue {
 
     /** Restores the full TTL of a lease, which must not be expired. */
     void renew(TrackedLease lease, long now) {
-        // After a promotion more than the full TTL may remain, and a renewal never shortens a lease.
-        lease.expiresAt = Math.max(lease.expiresAt, expiryOf(now, lease.ttlSeconds));
+        // The extension from a promotion stays, even if that is more than the full TTL.
+        lease.expiresAt = Math.max(lease.expiresAt - lease.spreadMillis, expiryOf(now, lease.ttlSeconds));
+        lease.spreadMillis = 0;
+        if (lease.queuedAt > lease.expiresAt && order.remove(lease)) enqueue(lease, lease.expiresAt);
         lease.checkpointSeconds = 0;
         scheduleCheckpoint(lease, now);
     }
 
-    /** Dequeues up to {@code max} expired leases, oldest first. Each must be revoked or passed to {@link #retry}. */
+    /** Dequeues up to {@code max} expired leases, in fair order. Each must be revoked or passed to {@link #retry}. */
     List<TrackedLease> pollExpired(long now, int max) {
-        var expired = new ArrayList<TrackedLease>();
-        while (expired.size() < max && !order.isEmpty() && order.first().queuedAt <= now) {
+        while (!order.isEmpty() && order.first().queuedAt <= now) {
             var lease = order.first();
             order.remove(lease);
             lease.queued = false;
-            if (lease.isExpired(now)) expired.add(lease);
+            if (lease.isExpired(now)) expired.add(flowOf(lease), 1, lease);
             else enqueue(lease, lease.expiresAt);
         }
-        return expired;
+        var polled = new ArrayList<TrackedLease>();
+        while (polled.size() < max && !expired.isEmpty()) {
+            var lease = Objects.requireNonNull(expired.poll());
+            if (leases.get(lease.id) == lease) polled.add(lease);
+        }
+        return polled;
+    }
+
+    /** TTLs within a factor of two share a flow, which bounds the flows of a client. */
+    private static Flow flowOf(TrackedLease lease) {
+        return new Flow(
+                Priority.LEASE, new Client(Client.Kind.USER, lease.clientHash), Long.highestOneBit(lease.ttlSeconds));
+    }
+
+    /** Returns about how many expired leases the last {@link #pollExpired} has left. */
+    int backlog() {
+        return expired.size();
     }
 
     /** Requeues a lease whose revocation failed, for another attempt at that time. */

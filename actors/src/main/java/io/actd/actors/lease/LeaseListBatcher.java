@@ -26,8 +26,7 @@ final class LeaseListBatcher {
     }
 
     void add(ResponseCallback callback) {
-        if (waiting.size() < Lessor.MAX_WAITING) waiting.add(callback);
-        else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        waiting.add(callback);
         if (!building) build();
     }
 

@@ -1,7 +1,7 @@
 package io.actd.actors.lease;
 
+import com.google.protobuf.ByteString;
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -12,14 +12,13 @@ import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. They are built
- * on the list executor, whose few threads bound how many exist at a time; once encoded, they count like any other
- * response. A response whose objects would use more than half of the memory budget for responses fails with
+ * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. The scheduler bounds how
+ * many are built at a time. A response whose objects would use more than half of the memory budget for responses fails with
  * {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
  */
 public final class LeaseListings {
@@ -29,49 +28,30 @@ public final class LeaseListings {
     /** Heap usage of one lease while it is sorted and listed. */
     private static final long LEASE_BYTES = 96;
 
-    private static final int MAX_QUEUED = 4096;
-
     private record Expiry(long leaseId, long atMillis) {}
 
     private final ReadApi member;
-    private final AtomicInteger queued = new AtomicInteger();
 
     /** Creates a builder that reads this member's applied state. */
     public LeaseListings(ReadApi member) {
         this.member = member;
     }
 
-    /** Adds the keys to the leader's response, once this member has applied everything that was committed before the call. */
-    public void addCommittedKeys(LeaseTimeToLiveResponse response, ResponseCallback callback) {
-        member.linearizableRead(new ReadTask() {
-            @Override
-            public void run() {
-                addKeys(response, callback);
-            }
-
-            @Override
-            public void reject(EtcdError error) {
-                callback.complete(Outcome.failure(error));
-            }
-        });
-    }
-
-    /** Adds the keys that are attached in the applied state (spec L-16). */
-    void addKeys(LeaseTimeToLiveResponse response, ResponseCallback callback) {
-        submit(callback, () -> {
-            var leases = member.state().leases();
-            var withKeys = response.toBuilder();
-            long bytesLeft = maxBytes();
-            for (var key : leases.keysOf(response.getID())) {
-                bytesLeft -= KEY_OVERHEAD_BYTES + key.size();
-                if (bytesLeft < 0) return Outcome.failure(EtcdError.LEASE_LIST_TOO_LARGE);
-                withKeys.addKeys(key);
-            }
-            // Revoked meanwhile: the keys may be incomplete.
-            if (leases.find(response.getID()) == null)
-                withKeys.setTTL(-1).clearGrantedTTL().clearKeys();
-            return Outcome.success(withKeys.build());
-        });
+    /** Adds the keys that are attached in the applied state (spec L-16), or throws {@link RequestException}. Takes linear time. */
+    public LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse response, Consumer<ByteString> authorize) {
+        var leases = member.state().leases();
+        var withKeys = response.toBuilder();
+        long bytesLeft = maxBytes();
+        for (var key : leases.keysOf(response.getID())) {
+            authorize.accept(key);
+            bytesLeft -= KEY_OVERHEAD_BYTES + key.size();
+            EtcdError.LEASE_LIST_TOO_LARGE.throwIf(bytesLeft < 0);
+            withKeys.addKeys(key);
+        }
+        // Revoked meanwhile: the keys may be incomplete.
+        if (leases.find(response.getID()) == null)
+            withKeys.setTTL(-1).clearGrantedTTL().clearKeys();
+        return withKeys.build();
     }
 
     /**
@@ -117,14 +97,6 @@ public final class LeaseListings {
     }
 
     private void submit(ResponseCallback callback, Supplier<Outcome> build) {
-        if (queued.incrementAndGet() > MAX_QUEUED) {
-            queued.decrementAndGet();
-            callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
-            return;
-        }
-        member.listExecutor().execute(() -> {
-            queued.decrementAndGet();
-            callback.complete(build.get());
-        });
+        member.blockingExecutor().execute(() -> callback.complete(build.get()));
     }
 }

@@ -9,11 +9,9 @@ import io.actd.protocol.api.ResponseHeader;
 /** Builds and sends the lessor's responses. */
 final class LeaseResponses {
     private final ReadApi member;
-    private final LeaseListings listings;
 
-    LeaseResponses(ReadApi member, LeaseListings listings) {
+    LeaseResponses(ReadApi member) {
         this.member = member;
-        this.listings = listings;
     }
 
     long storeRevision() {
@@ -44,8 +42,7 @@ final class LeaseResponses {
                 .setID(leaseId)
                 .setTTL(Math.max(0, remainingMillis / 1000))
                 .setGrantedTTL(grantedSeconds);
-        if (request.keys()) listings.addKeys(response.build(), request.reply());
-        else request.reply().complete(Outcome.success(response.build()));
+        request.reply().complete(Outcome.success(response.build()));
     }
 
     /** Spec L-16: reports TTL -1. */

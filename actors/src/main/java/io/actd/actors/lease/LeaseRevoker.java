@@ -11,7 +11,10 @@ import java.util.List;
  * to the {@link Lessor}.
  */
 final class LeaseRevoker {
-    private static final int MAX_IN_FLIGHT = 100;
+    // Revocations bypass the scheduler, so other writes wait behind them. Only a large backlog raises their number.
+    private static final int USUAL_IN_FLIGHT = 100;
+    private static final int MAX_IN_FLIGHT = 500;
+    private static final int BACKLOG_PER_REVOCATION = 20;
 
     private final LessorLeadership leadership;
     private final LeaseProposer proposer;
@@ -40,7 +43,8 @@ final class LeaseRevoker {
 
     /** Proposes revocations up to the limit; each one that completes frees a slot for the next. */
     void revokeExpired(LeaseExpiryQueue leases) {
-        for (var lease : leases.pollExpired(leadership.nowMillis(), MAX_IN_FLIGHT - inFlight)) {
+        int limit = Math.clamp(leases.backlog() / BACKLOG_PER_REVOCATION, USUAL_IN_FLIGHT, MAX_IN_FLIGHT);
+        for (var lease : leases.pollExpired(leadership.nowMillis(), limit - inFlight)) {
             inFlight++;
             proposer.revoke(leadership.term(), lease, outcome -> new Lessor.RevokeCompleted(lease, outcome));
         }

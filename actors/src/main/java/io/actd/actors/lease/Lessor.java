@@ -69,8 +69,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     /** Renews a lease. The response is a {@code LeaseKeepAliveResponse} (spec L-10 to L-14). */
     public record KeepAlive(long leaseId, ResponseCallback reply) implements Request {}
 
-    /** Reads a lease's TTL and optionally its keys. The response is a {@code LeaseTimeToLiveResponse} (spec L-16). */
-    public record TimeToLive(long leaseId, boolean keys, ResponseCallback reply) implements Request {}
+    /** Reads a lease's TTL. The response is a {@code LeaseTimeToLiveResponse} (spec L-16). */
+    public record TimeToLive(long leaseId, ResponseCallback reply) implements Request {}
 
     /** Lists all leases, on any member. The response is a {@code LeaseLeasesResponse} (spec L-17). */
     public record ListLeases(ResponseCallback reply) implements Command {}
@@ -140,13 +140,13 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         super(context);
         this.member = member;
         this.metrics = metrics;
-        var listings = new LeaseListings(member);
-        var responses = new LeaseResponses(member, listings);
+
+        var responses = new LeaseResponses(member);
         this.proposer = new LeaseProposer(log, member, context.getSelf());
         this.leadership = new LessorLeadership(member, proposer, settings, clock);
         this.revoker = new LeaseRevoker(leadership, proposer, responses, settings, metrics);
         this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, responses, metrics);
-        this.lists = new LeaseListBatcher(leadership, listings, context.getSelf());
+        this.lists = new LeaseListBatcher(leadership, new LeaseListings(member), context.getSelf());
         leadership.recover();
     }
 
@@ -209,8 +209,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void onGranted(LeaseChange.Granted granted) {
         metrics.leaseGranted(granted.ttlSeconds());
         var leases = leadership.leases();
-        if (leases != null)
-            leases.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), leadership.nowMillis());
+        if (leases == null) return;
+        var lease = leases.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), leadership.nowMillis());
+        lease.clientHash = granted.clientHash();
     }
 
     private void onRevoked(long leaseId) {

@@ -9,13 +9,17 @@ final class TrackedLease {
     final long ttlSeconds;
     /** Distinguishes this lease from earlier and later ones with the same ID. */
     final long grantId;
+    /** Identifies the client that was granted the lease; 0 if that was before this term. */
+    int clientHash;
     /** The lease is not revoked before this time (spec L-2). */
     long expiresAt;
+    /** The part of {@link #expiresAt} that only spreads out the expiries after a promotion. */
+    long spreadMillis;
     /**
      * Its queue position, valid while {@link #queued}. Later than {@link #expiresAt} only after a failed revocation.
      */
     long queuedAt;
-    /** False while its revocation is in flight. */
+    /** False while its revocation waits or is in flight. */
     boolean queued;
     /** Remaining TTL that is, or soon will be, checkpointed in the log; 0 for none (spec L-7). */
     long checkpointSeconds;

@@ -18,6 +18,7 @@ import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.deduplication.RequestFingerprint;
 import io.actd.persistence.state.quota.QuotaTable;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmType;
@@ -119,6 +120,9 @@ final class Proposer {
             command.encode(built);
             var defaults = member.state().quotas().defaults();
             if (defaults != null) built.setQuotaDefaults(defaults);
+            if ((built.hasLeaseGrant() || built.hasPutOptions())
+                    && member.state().members().allows(Feature.TENANT_QUOTAS))
+                built.setClientHash(call.client().toString().hashCode());
             var id = call.requestId();
             if (id != null)
                 built.setClientRequestId(RequestFingerprint.of(id, asSent).toBytes());
@@ -126,6 +130,7 @@ final class Proposer {
             // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
             EtcdError.REQUEST_TOO_LARGE.throwIf(entry.getSerializedSize() > limits.maxRequestBytes()
                     && built.clearUnixMillis()
+                                    .clearClientHash()
                                     .clearClientRequestId()
                                     .clearPutOptions()
                                     .clearQuotaDefaults()

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * read never waits for a long one. Nothing queues while its resource has room. Thread-safe.
  */
 public final class Scheduler {
+    private final LessorAdmission lessor;
     private final LogAdmission log;
     private final MemoryQueue replies;
     private final Map<Operation.Work, FairPool> pools = new EnumMap<>(Operation.Work.class);
@@ -28,6 +29,7 @@ public final class Scheduler {
         int cpus = Math.min(configured > 0 ? configured : Runtime.getRuntime().availableProcessors(), 8);
         var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
         var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
+        lessor = new LessorAdmission(system.dispatchers().lookup(clientDispatcher()), clock);
         log = new LogAdmission(member, system.dispatchers().lookup(clientDispatcher()), clock);
         replies = new MemoryQueue(
                 member.memory().of(MemoryBudgets.Budget.REPLIES),
@@ -43,6 +45,10 @@ public final class Scheduler {
     /** Returns the dispatcher for the non-blocking work of clients, which must not delay Raft. */
     public static DispatcherSelector clientDispatcher() {
         return DispatcherSelector.fromConfig("actd.client-dispatcher");
+    }
+
+    public LessorAdmission lessor() {
+        return lessor;
     }
 
     public LogAdmission log() {
@@ -77,6 +83,7 @@ public final class Scheduler {
     public int waiting(Operation.Priority priority) {
         return log.waiting(priority)
                 + replies.waiting(priority)
+                + lessor.waiting(priority)
                 + pools.values().stream()
                         .mapToInt(pool -> pool.threads.waiting(priority))
                         .sum();

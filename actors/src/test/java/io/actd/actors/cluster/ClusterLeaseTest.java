@@ -13,6 +13,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class ClusterLeaseTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
-            ok(cluster.leader().put("k".repeat(2000), "v", 7));
+            ok(follower.put("k".repeat(2000), "v", 7));
             cluster.network.drop(message -> message instanceof PeerMessage.LeaderResponse response
                     && response.response().size() > 2000);
             assertEquals(2000, follower.timeToLive(7).getKeys(0).size());
@@ -97,6 +98,20 @@ class ClusterLeaseTest {
                             ok(LeaseKeepAliveResponse.class, responses.get(i)).getTTL());
                 return sendersOfBatches.size() >= 2;
             });
+        }
+    }
+
+    @Test
+    void thousandsOfRequestsAwaitTheLeader_keepAliveIsNotRejected() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 600));
+            ok(follower.grant(8, 600));
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderBatch batch
+                    && batch.requests().stream().allMatch(each -> each.request() instanceof LeaseTimeToLiveRequest)
+                    && batch.responses().isEmpty());
+            for (int i = 0; i < 15_000; i++) follower.api().timeToLive(8, outcome -> {});
+            assertEquals(600, follower.keepAlive(7).getTTL());
         }
     }
 

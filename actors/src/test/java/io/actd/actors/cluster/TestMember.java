@@ -15,6 +15,7 @@ import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.guardian.Member;
+import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -290,7 +291,10 @@ final class TestMember {
     }
 
     LeaseTimeToLiveResponse timeToLive(long lease) {
-        return ok(LeaseTimeToLiveResponse.class, ask(callback -> api().timeToLive(lease, true, callback)));
+        return new LeaseListings(api())
+                .withKeys(
+                        ok(LeaseTimeToLiveResponse.class, ask(callback -> api().timeToLive(lease, callback))),
+                        key -> {});
     }
 
     CompletableFuture<Outcome> change(MemberChange change) {

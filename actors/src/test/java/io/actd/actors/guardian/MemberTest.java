@@ -45,9 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -197,19 +195,6 @@ class MemberTest {
         assertTrue(second.api().status().term() > term);
         assertEquals("m1", second.api().state().members().all().getFirst().getName()); // spec M-2
         stop(second);
-    }
-
-    @Test
-    void listExecutor_usesAtMostOneThreadPerCpu() throws Exception {
-        var running = start(StorageSettings.DEFAULT);
-        var threads = ConcurrentHashMap.<Thread>newKeySet();
-        var dependencies = Stream.generate(() -> CompletableFuture.runAsync(
-                        () -> threads.add(Thread.currentThread()), running.api().listExecutor()))
-                .limit(100)
-                .toArray(CompletableFuture[]::new);
-        CompletableFuture.allOf(dependencies).get(20, TimeUnit.SECONDS);
-        assertTrue(threads.size() <= Runtime.getRuntime().availableProcessors(), threads.toString());
-        stop(running);
     }
 
     @Test

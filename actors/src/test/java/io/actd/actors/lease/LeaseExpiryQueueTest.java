@@ -1,6 +1,7 @@
 package io.actd.actors.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.actd.persistence.state.lease.LeaseView.LeaseInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -143,5 +145,27 @@ class LeaseExpiryQueueTest {
             queue.renew(lease, now);
         }
         assertEquals(1, queue.pollExpired(200_000, 10).size());
+    }
+
+    @Test
+    void spreadLeaseIsRenewed_expiresAfterItsTtl() { // spec L-6
+        var infos = LongStream.rangeClosed(1, 10_000)
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
+                .toList();
+        var queue = LeaseExpiryQueue.forNewLeader(infos, 0, 1000, CHECKPOINT_MILLIS);
+        var last = Objects.requireNonNull(queue.find(10_000));
+        queue.renew(last, 3000);
+        assertFalse(queue.pollExpired(13_000, 10_000).contains(last));
+        assertTrue(queue.pollExpired(13_001, 10_000).contains(last));
+    }
+
+    @Test
+    void grantedAgainWhileAwaitingRevocation_isNotReturned() {
+        var queue = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
+        queue.grant(1, 1, 0, 0);
+        queue.pollExpired(2000, 0);
+        assertEquals(1, queue.backlog());
+        queue.grant(1, 1, 0, 2000);
+        assertEquals(List.of(), queue.pollExpired(2000, 1));
     }
 }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -175,5 +177,24 @@ class LessorExpiryTest {
         fixture.advanceSeconds(50);
         assertNotNull(fixture.member.state().leases().find(1));
         assertEquals(50, fixture.timeToLive(1).getTTL());
+    }
+
+    @Test
+    void manyLeasesOfOneClientExpire_laterLeaseOfAnotherIsRevokedNext() {
+        for (int id = 1; id <= 1001; id++)
+            fixture.member.run(InternalRaftRequest.newBuilder()
+                    .setClientHash(id <= 1000 ? 1 : 2)
+                    .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(5)));
+        fixture.settle();
+        fixture.advanceSeconds(2);
+        fixture.keepAlive(1001);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(6);
+        for (int left = fixture.member.heldProposals() + 2; left > 0; left--) {
+            fixture.member.applyHeld();
+            fixture.settle();
+        }
+        assertFalse(fixture.exists(1001));
+        assertTrue(fixture.exists(1000));
     }
 }

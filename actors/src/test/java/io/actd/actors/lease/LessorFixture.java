@@ -146,7 +146,10 @@ final class LessorFixture implements AutoCloseable {
     }
 
     LeaseTimeToLiveResponse timeToLive(long leaseId) {
-        return ok(LeaseTimeToLiveResponse.class, ask(callback -> new Lessor.TimeToLive(leaseId, true, callback)));
+        return new LeaseListings(member)
+                .withKeys(
+                        ok(LeaseTimeToLiveResponse.class, ask(callback -> new Lessor.TimeToLive(leaseId, callback))),
+                        key -> {});
     }
 
     List<Long> leases() {

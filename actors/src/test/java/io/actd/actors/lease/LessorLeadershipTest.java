@@ -29,8 +29,7 @@ class LessorLeadershipTest {
         fixture.advanceSeconds(60);
         assertTrue(fixture.exists(1));
         LessorFixture.assertRejected(EtcdError.NOT_LEADER, fixture.keepAliveLater(1));
-        LessorFixture.assertRejected(
-                EtcdError.NOT_LEADER, fixture.ask(callback -> new Lessor.TimeToLive(1, false, callback)));
+        LessorFixture.assertRejected(EtcdError.NOT_LEADER, fixture.ask(callback -> new Lessor.TimeToLive(1, callback)));
         assertEquals(List.of(1L), fixture.leases());
     }
 
@@ -108,7 +107,7 @@ class LessorLeadershipTest {
         fixture.member.holdReads();
         fixture.promote(2);
         var keepAlive = fixture.keepAliveLater(1);
-        var request = fixture.ask(callback -> new Lessor.TimeToLive(1, false, callback));
+        var request = fixture.ask(callback -> new Lessor.TimeToLive(1, callback));
         fixture.settle();
         fixture.demote(0);
         LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, keepAlive);

@@ -2,11 +2,13 @@ package io.actd.actors.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
@@ -106,7 +108,7 @@ class LessorResponsesTest {
         fixture.member.holdReads();
         fixture.member.leadAhead(2);
         var keepAlive = fixture.keepAliveLater(5);
-        var timeToLive = fixture.ask(callback -> new Lessor.TimeToLive(5, false, callback));
+        var timeToLive = fixture.ask(callback -> new Lessor.TimeToLive(5, callback));
         fixture.settle();
         assertFalse(keepAlive.isDone());
         assertFalse(timeToLive.isDone());
@@ -125,8 +127,7 @@ class LessorResponsesTest {
         fixture.member.addVoters();
         fixture.member.rejectReads(EtcdError.TIMEOUT);
         LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.keepAliveLater(5));
-        LessorFixture.assertRejected(
-                EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, false, callback)));
+        LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, callback)));
     }
 
     /**
@@ -140,16 +141,14 @@ class LessorResponsesTest {
         fixture.member.removeItself();
         fixture.member.rejectReads(EtcdError.TIMEOUT);
         LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.keepAliveLater(5));
-        LessorFixture.assertRejected(
-                EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, false, callback)));
+        LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, callback)));
     }
 
     @Test
     void linearizableReadFails_returnsErrorNotZero() { // spec L-13, L-15
         fixture.member.rejectReads(EtcdError.TIMEOUT);
         LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.keepAliveLater(77));
-        LessorFixture.assertRejected(
-                EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(77, false, callback)));
+        LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(77, callback)));
     }
 
     @Test
@@ -166,7 +165,7 @@ class LessorResponsesTest {
         assertEquals(
                 Set.of(ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b")), Set.copyOf(response.getKeysList()));
         var bare = LessorFixture.ok(
-                LeaseTimeToLiveResponse.class, fixture.ask(callback -> new Lessor.TimeToLive(5, false, callback)));
+                LeaseTimeToLiveResponse.class, fixture.ask(callback -> new Lessor.TimeToLive(5, callback)));
         assertEquals(0, bare.getKeysCount());
     }
 
@@ -217,9 +216,11 @@ class LessorResponsesTest {
         for (int i = 0; i < 9; i++) fixture.put(i + "k".repeat(1000), 1);
         assertEquals(9, fixture.timeToLive(1).getKeysCount());
         fixture.put("k".repeat(1000), 1);
-        LessorFixture.assertRejected(
-                EtcdError.LEASE_LIST_TOO_LARGE, fixture.ask(callback -> new Lessor.TimeToLive(1, true, callback)));
-        var withoutKeys = fixture.ask(callback -> new Lessor.TimeToLive(1, false, callback));
+        assertEquals(
+                EtcdError.LEASE_LIST_TOO_LARGE,
+                assertThrows(RequestException.class, () -> fixture.timeToLive(1))
+                        .error());
+        var withoutKeys = fixture.ask(callback -> new Lessor.TimeToLive(1, callback));
         assertEquals(
                 60, LessorFixture.ok(LeaseTimeToLiveResponse.class, withoutKeys).getGrantedTTL());
     }

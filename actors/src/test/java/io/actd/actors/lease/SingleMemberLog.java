@@ -330,7 +330,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
+    public void timeToLive(long leaseId, ResponseCallback callback) {
         throw new AssertionError("unexpected lease request");
     }
 

@@ -186,8 +186,11 @@ public final class StateMachine implements AutoCloseable {
         }
         long requestId = entry.hasHeader() ? entry.getHeader().getID() : entry.getID(); // spec FM-38
         long revision = state.store.revision();
-        var result =
-                execute(requestId, v2Entry == null ? Commands.name(entry) : "", () -> state.execute(command, entry));
+        var result = execute(
+                requestId,
+                entry.getClientHash(),
+                v2Entry == null ? Commands.name(entry) : "",
+                () -> state.execute(command, entry));
         state.times.record(entry.getUnixMillis(), revision, state.store.revision());
         if (result.compacted()) state.times.trim(state.store.compactedRevision());
         return result;
@@ -197,11 +200,11 @@ public final class StateMachine implements AutoCloseable {
         var change = ConfChanges.parse(payload.bytes());
         var state = current;
         var evaluator = new ConfChangeEvaluator(state.cluster, options.maxLearners());
-        return execute(change.getId(), "", () -> AppliedState.apply(evaluator.evaluate(change, state)));
+        return execute(change.getId(), 0, "", () -> AppliedState.apply(evaluator.evaluate(change, state)));
     }
 
     /** Observes what a command does to leases, members and history, so that it need not report that. */
-    private ApplyResult execute(long requestId, String name, Supplier<Operation.Result> command) {
+    private ApplyResult execute(long requestId, int clientHash, String name, Supplier<Operation.Result> command) {
         var state = current;
         var members = state.cluster.membership();
         long compacted = state.store.compactedRevision();
@@ -212,7 +215,7 @@ public final class StateMachine implements AutoCloseable {
                     requestId == 0 ? null : Outcome.success(result.response()),
                     result.deferred(),
                     result.events(),
-                    state.leases.commit(),
+                    state.leases.commit(clientHash),
                     members.equals(membership()) ? null : membership(),
                     state.store.compactedRevision() != compacted,
                     name);

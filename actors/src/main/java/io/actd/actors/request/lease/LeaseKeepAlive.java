@@ -1,20 +1,28 @@
 package io.actd.actors.request.lease;
 
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
 import io.actd.actors.request.ResponseBody;
+import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
+import io.actd.persistence.state.lease.LeaseTable;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Renews a lease (spec L-10 to L-14). */
 public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure {
+    /** The permissions for more keys than this are checked on a pool. */
+    private static final int MAX_INLINE_KEYS = 64;
+
     /** Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15). */
     public static Source<ResponseBody, NotUsed> serve(Source<LeaseKeepAliveRequest, NotUsed> requests, Call call) {
         return requests.via(new KeepAlivePipeline(call));
@@ -30,7 +38,9 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
 
     @Override
     public void authorize(Permissions caller, State state) {
-        caller.requireLeaseWrite(request.getID());
+        if (caller.isRoot()) return;
+        for (var key : firstKeys(state)) caller.requireWrite(KeyRange.of(key, ByteString.EMPTY));
+        caller.requireUser();
     }
 
     @Override
@@ -40,6 +50,22 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
 
     @Override
     public CompletionStage<Message> execute(Call call) {
+        if (call.permissions().isRoot() || Iterables.size(firstKeys(call.state())) < MAX_INLINE_KEYS)
+            return renew(call);
+        return call.processor()
+                .scheduler()
+                .submit(call, Work.CHUNK, () -> {
+                    call.permissions().requireLeaseWrite(request.getID());
+                    return renew(call);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private Iterable<ByteString> firstKeys(State state) {
+        return Iterables.limit(LeaseTable.of(state).keysOf(request.getID()), MAX_INLINE_KEYS);
+    }
+
+    private CompletionStage<Message> renew(Call call) {
         return Call.ask(callback -> call.member().keepAlive(request.getID(), callback), Message.class);
     }
 }

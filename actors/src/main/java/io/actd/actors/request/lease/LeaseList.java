@@ -26,8 +26,8 @@ public record LeaseList(LeaseListRequest request) implements Procedure {
     private static final int BYTES_PER_PERMIT = 2048;
 
     /**
-     * Bounds the pages that wait for the leader: one permit for each lease and for each {@link #BYTES_PER_PERMIT}. Their requests
-     * share a bounded queue with keep-alives, and must not fill it.
+     * Bounds the pages that wait for the leader: one permit for each lease and for each {@link #BYTES_PER_PERMIT}. Their
+     * requests share a queue with keep-alives.
      */
     private static final Shared<Semaphore> PERMITS = new Shared<>(processor -> new Semaphore(4096));
 
@@ -65,7 +65,7 @@ public record LeaseList(LeaseListRequest request) implements Procedure {
         var answered = new CompletableFuture<Boolean>();
         call.state().clock().schedule(TTL_TIMEOUT, () -> answered.complete(false));
         for (var lease : page.getLeasesList()) {
-            member.timeToLive(lease.getID(), false, outcome -> {
+            member.timeToLive(lease.getID(), outcome -> {
                 if (outcome instanceof Outcome.Success(LeaseTimeToLiveResponse ttl))
                     ttls.put(lease.getID(), ttl.getTTL());
                 if (missing.decrementAndGet() > 0) return;

@@ -2,6 +2,7 @@ package io.actd.actors.request.lease;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
 import io.actd.persistence.mvcc.KeyRange;
@@ -30,42 +31,62 @@ public interface LeaseQuery extends Procedure {
         return Cost.LOOKUP;
     }
 
-    /** Spec L-16. */
-    record TimeToLive(LeaseTimeToLiveRequest request) implements LeaseQuery {
+    /** The permissions for keys are checked on a pool, because there may be many. */
+    @Override
+    default void authorize(Permissions caller, State state) {
+        caller.requireUser();
+    }
 
+    /** Spec L-16. This member lists the keys, so it first applies all that were attached before the call. */
+    record TimeToLive(LeaseTimeToLiveRequest request) implements LeaseQuery {
         @Override
-        public void authorize(Permissions caller, State state) {
-            if (request.getKeys()) caller.requireLeaseRead(request.getID());
-            else caller.requireUser();
+        public Policy policy() {
+            return request.getKeys()
+                    ? Policy.read(
+                            Priority.LEASE, AuditKind.LEASE, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.VOTERS)
+                    : LeaseQuery.super.policy();
         }
 
-        /** Checks the listed keys again, because this member may not have known all of them before. */
         @Override
         public CompletionStage<LeaseTimeToLiveResponse> execute(Call call) {
-            return Call.ask(
-                            callback -> call.member().timeToLive(request.getID(), request.getKeys(), callback),
-                            LeaseTimeToLiveResponse.class)
-                    .thenApply(response -> {
-                        if (response.getKeysCount() == 0 || call.permissions().isRoot()) return response;
-                        for (var key : response.getKeysList())
-                            call.permissions().requireRead(KeyRange.of(key, ByteString.EMPTY));
-                        return response;
-                    });
+            var scheduler = call.processor().scheduler();
+            var ttl = scheduler
+                    .lessor()
+                    .lookUp(
+                            call,
+                            () -> Call.ask(
+                                    callback -> call.member().timeToLive(request.getID(), callback),
+                                    LeaseTimeToLiveResponse.class));
+            return ttl.thenCompose(lease -> !request.getKeys() || lease.getTTL() < 0
+                    ? ttl
+                    : scheduler.submit(call, Work.CHUNK, () -> withKeys(lease, call)));
+        }
+
+        private static LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse lease, Call call) {
+            var caller = call.permissions();
+            boolean readsAll = caller.isRoot();
+            return new LeaseListings(call.member()).withKeys(lease, key -> {
+                if (!readsAll) caller.requireRead(KeyRange.of(key, ByteString.EMPTY));
+            });
         }
     }
 
     /** Spec L-17. */
     record Leases(LeaseLeasesRequest request) implements LeaseQuery {
-
         @Override
-        public void authorize(Permissions caller, State state) {
-            caller.requireUser();
-            if (!caller.isRoot()) LeaseTable.of(state).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
+        public Cost cost(State state) {
+            return Cost.PAGE;
         }
 
         @Override
         public CompletionStage<Message> execute(Call call) {
-            return Call.ask(call.member()::leases, Message.class);
+            var caller = call.permissions();
+            if (!caller.isRoot())
+                LeaseTable.of(call.state()).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
+            return call.processor()
+                    .scheduler()
+                    .lessor()
+                    .list(call, () -> Call.ask(call.member()::leases, Message.class));
         }
     }
 }

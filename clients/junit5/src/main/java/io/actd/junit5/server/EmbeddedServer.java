@@ -122,7 +122,6 @@ public final class EmbeddedServer {
         var stopping = new CompletableFuture<Boolean>();
         leader.timeToLive(
                 lease,
-                false,
                 outcome -> stopping.complete(
                         !(outcome instanceof Outcome.Success(LeaseTimeToLiveResponse left)) || left.getTTL() == 0));
         return stopping.completeOnTimeout(true, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)

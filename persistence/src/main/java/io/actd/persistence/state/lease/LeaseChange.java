@@ -4,7 +4,13 @@ package io.actd.persistence.state.lease;
 public sealed interface LeaseChange {
     long leaseId();
 
-    record Granted(long leaseId, long ttlSeconds, long grantId) implements LeaseChange {}
+    /** @param clientHash equal for the grants of one client; 0 if it is unknown */
+    record Granted(long leaseId, long ttlSeconds, long grantId, int clientHash) implements LeaseChange {
+        /** Creates the grant of an unknown client. */
+        public Granted(long leaseId, long ttlSeconds, long grantId) {
+            this(leaseId, ttlSeconds, grantId, 0);
+        }
+    }
 
     record Revoked(long leaseId) implements LeaseChange {}
 

@@ -188,11 +188,14 @@ public final class LeaseTable implements LeaseView {
      * Ends a command, and returns what it has done to leases. First removes the implicit leases that have lost their last key, so that
      * there are never more of them than keys. That cannot happen earlier, because a txn may detach one key and attach another.
      */
-    public List<LeaseChange> commit() {
+    public List<LeaseChange> commit(int clientHash) {
         for (var id = shrunk.pollFirst(); id != null; id = shrunk.pollFirst()) {
             if (exists(id) && !keysOf(id).iterator().hasNext()) remove(id);
         }
         if (changes.isEmpty()) return List.of();
+        changes.replaceAll(change -> change instanceof LeaseChange.Granted granted
+                ? new LeaseChange.Granted(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), clientHash)
+                : change);
         var committed = List.copyOf(changes);
         changes.clear();
         return committed;
