@@ -23,8 +23,14 @@ import java.util.List;
  */
 final class FinalChecks {
     /** The budgets that only calls in progress use. */
-    private static final List<Budget> TRANSIENT =
-            List.of(Budget.CALLS, Budget.OPEN_CALLS, Budget.PROPOSALS, Budget.REPLIES, Budget.WATCHES, Budget.WATCHERS);
+    private static final List<Budget> TRANSIENT = List.of(
+            Budget.CALLS,
+            Budget.OPEN_CALLS,
+            Budget.RENEWALS,
+            Budget.PROPOSALS,
+            Budget.REPLIES,
+            Budget.WATCHES,
+            Budget.WATCHERS);
 
     private final List<Host> hosts;
     private final List<Prober> probers;
@@ -88,11 +94,14 @@ final class FinalChecks {
         return violations;
     }
 
-    /** Returns a violation for each transient budget that is in use, or was released twice. */
+    /** Returns a violation for each transient budget that is in use, or was released twice, and for tasks that are still queued. */
     List<String> unreleasedMemory() {
         var violations = new ArrayList<String>();
         for (var host : hosts) {
             var api = host.api();
+            var server = host.server();
+            if (server != null && server.queuedTasks() > 0)
+                violations.add("QUEUES_EMPTY " + host.name() + " has " + server.queuedTasks() + " queued tasks");
             for (var budget : TRANSIENT) {
                 long bytes = api == null ? 0 : api.memory().of(budget).usedBytes();
                 if (bytes != 0) violations.add("MEMORY_RELEASED " + host.name() + " holds " + bytes + " in " + budget);

@@ -8,6 +8,7 @@ import io.actd.simulation.check.CoverageCounters;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.check.RaftInvariants;
 import io.actd.simulation.check.StabilityTracker;
+import io.actd.simulation.client.Aggressor;
 import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Compactor;
 import io.actd.simulation.client.ExpiringPutClient;
@@ -402,6 +403,7 @@ public final class Simulation {
             if (isMixedSeed(2, 4)) clients.add(new UndoClient(context));
             // The second kind of seed has authentication.
             if (isMixedSeed(3, 4) || isMixedSeed(5, 8)) clients.add(new QuotaClient(context));
+            if (isMixedSeed(2, 6)) clients.add(new Aggressor(context));
             if (isMixedSeed(1, 3)) {
                 for (int i = 0; i < LOCK_CLIENTS; i++) clients.add(new LockClient(context));
             }

@@ -81,6 +81,7 @@ class SimulationTest {
         assertEquals(6, summary.seeds());
         for (var event : List.of(
                 CoverageEvent.CALL_SHED,
+                CoverageEvent.CALL_QUEUED,
                 CoverageEvent.WRITE_DEDUPLICATED,
                 CoverageEvent.LOCK_CONTENDED,
                 CoverageEvent.RANGE_STREAMED)) assertTrue(summary.times(event) > 0, event + " never occurred");

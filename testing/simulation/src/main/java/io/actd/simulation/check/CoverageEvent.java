@@ -18,6 +18,10 @@ public enum CoverageEvent {
     RANGE_STREAMED,
     /** A member rejected a call with {@code too many requests}. */
     CALL_SHED,
+    /** Calls waited in a member's scheduler during a flood. */
+    CALL_QUEUED,
+    /** A client vanished while calls waited in the scheduler. */
+    QUEUED_CLIENT_VANISHED,
     /** A write with a request ID succeeded a second time. */
     WRITE_DEDUPLICATED,
     /** A client held a lock for which another one waited. */

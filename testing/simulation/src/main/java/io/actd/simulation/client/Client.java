@@ -118,11 +118,11 @@ public abstract class Client {
         });
     }
 
-    /** Calls a member without recording the call. */
-    final void call(Host host, RpcRequest request, Consumer<Call> then) {
+    /** Calls a member without recording the call. Returns the action that cancels it. */
+    final Runnable call(Host host, RpcRequest request, Consumer<Call> then) {
         long startNanos = context.queue().now();
         inFlight++;
-        rpc.call(host, request, TIMEOUT_NANOS, result -> {
+        return rpc.call(host, request, TIMEOUT_NANOS, result -> {
             inFlight--;
             if (result instanceof CallResult.Failure(var status)
                     && status.code() == GrpcStatus.INTERNAL

@@ -14,6 +14,7 @@ import io.actd.actors.request.RpcException;
 import io.actd.actors.request.RpcMethod;
 import io.actd.actors.request.service.RpcMethods;
 import io.actd.actors.scheduler.Requester;
+import io.actd.persistence.operation.Operation.Priority;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -61,6 +63,13 @@ public final class SimulatedServer {
     /** Returns the process of the member. */
     public VirtualProcess process() {
         return process;
+    }
+
+    /** Returns how many tasks wait in the scheduler. */
+    public int queuedTasks() {
+        return Stream.of(Priority.values())
+                .mapToInt(processor.scheduler()::waiting)
+                .sum();
     }
 
     /** Serves a request of the operator, who waits as long as it takes. Must run in the member's process. */
