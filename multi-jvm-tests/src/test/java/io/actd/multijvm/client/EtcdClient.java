@@ -18,6 +18,7 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.testkit.check.KeyRange;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -27,7 +28,10 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
@@ -53,13 +57,35 @@ public final class EtcdClient implements AutoCloseable {
 
     /** As {@link #connect(String)}; calls fail after the given time. */
     public static EtcdClient connect(String endpoint, Duration deadline) {
+        return new EtcdClient(builder(endpoint).build(), deadline);
+    }
+
+    /** As {@link #connect(String, Duration)}, from this local IP address and on this NIO event loop. */
+    public static EtcdClient connectFrom(String source, EventLoopGroup loop, String endpoint, Duration deadline) {
+        var picker = new NettyChannelBuilder.LocalSocketPicker() {
+            @Override
+            public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
+                return new InetSocketAddress(source, 0);
+            }
+        };
+        return new EtcdClient(
+                builder(endpoint)
+                        .localSocketPicker(picker)
+                        .eventLoopGroup(loop)
+                        .channelType(NioSocketChannel.class)
+                        .directExecutor()
+                        .build(),
+                deadline);
+    }
+
+    private static NettyChannelBuilder builder(String endpoint) {
         URI address = URI.create(endpoint.contains("://") ? endpoint : "http://" + endpoint);
         var builder = NettyChannelBuilder.forAddress(new InetSocketAddress(address.getHost(), address.getPort()))
                 .disableRetry()
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES);
         if (address.getScheme().equals("http")) builder.usePlaintext();
         else builder.sslContext(Certificates.GRPC_CONTEXT);
-        return new EtcdClient(builder.build(), deadline);
+        return builder;
     }
 
     /** The gRPC channel, for calls for which this class has no method. */

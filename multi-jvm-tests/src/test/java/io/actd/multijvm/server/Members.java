@@ -124,7 +124,7 @@ public final class Members {
     }
 
     /** The newest term of the running members. If it changes, there was an election. */
-    private long term() {
+    public long term() {
         return running().stream()
                 .mapToLong(member -> awaitStatus(member).getRaftTerm())
                 .max()

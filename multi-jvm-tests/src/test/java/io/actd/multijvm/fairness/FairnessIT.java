@@ -1,0 +1,217 @@
+package io.actd.multijvm.fairness;
+
+import static io.actd.multijvm.client.EtcdClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.DuplexStream;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.client.ResponseLength;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.Servers;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.UndoRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Beside each aggressor, victims at the leader and at a follower lose no lease and no event, none of their requests fails, and
+ * there is no election. The members have the default flags.
+ */
+@Isolated
+@Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+class FairnessIT {
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String OWN_ADDRESS = "127.0.0.2";
+    private static final int IN_FLIGHT = 2000;
+    private static final int KEYS_PER_TXN = 100;
+
+    @RegisterExtension
+    static final Servers SERVERS = new Servers();
+
+    private static Members cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = Members.start(SERVERS, 3);
+        fill("listed/", 5000);
+        // The first calls of each kind load classes, which takes seconds on a busy host.
+        for (var member : cluster.members()) {
+            try (var victim = new Victim(OWN_ADDRESS, member.endpoint())) {
+                victim.runRound();
+            }
+        }
+    }
+
+    @Test
+    void smallPuts_victimOvertakesThem() {
+        assertOvertakes(assertUnharmed(IN_FLIGHT, (client, i) -> client.put("small/" + i, "v")));
+    }
+
+    /** Kubernetes is one client with a connection for each resource. */
+    @Test
+    void putsOnAnotherConnectionOfTheSameClient_victimOvertakesThem() {
+        assertOvertakes(assertUnharmed(
+                "127.0.0.1",
+                List.of(cluster.leader().endpoint()),
+                IN_FLIGHT,
+                (client, i) -> client.put("events/" + i, "v")));
+    }
+
+    @Test
+    void largePuts_victimIsUnharmed() {
+        var value = "v".repeat(1_000_000);
+        // Stays below the space quota on a fast host.
+        var left = new AtomicInteger(1000);
+        assertUnharmed(32, (client, i) -> client.put("large/" + i, left.decrementAndGet() > 0 ? value : ""));
+    }
+
+    @Test
+    void fullLists_victimIsUnharmed() {
+        var list = RangeRequest.newBuilder()
+                .setKey(bytes("listed/"))
+                .setRangeEnd(bytes("listed0"))
+                .build();
+        assertUnharmed(32, (client, i) -> client.call(ResponseLength.of(KVGrpc.getRangeMethod()), list));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 1000})
+    void tenThousandWatchesCatchUp_victimIsUnharmed(int streams) {
+        long revision = fill("watched/", KEYS_PER_TXN);
+        var create = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(bytes("watched/1"))
+                        .setRangeEnd(bytes("watched/2"))
+                        .setStartRevision(revision))
+                .build();
+        assertUnharmed(streams, (client, i) -> catchUp(client, create, 10_000 / streams));
+    }
+
+    @Test
+    void undos_victimIsUnharmed() {
+        long[] revisions = {fill("undone/", 1000), fill("undone/", 1000)};
+        assertUnharmed(
+                16,
+                (client, i) -> client.call(
+                        ExtensionGrpc.getUndoMethod(),
+                        UndoRequest.newBuilder()
+                                .setKey(bytes("undone/"))
+                                .setRangeEnd(bytes("undone0"))
+                                .setToRevision(revisions[i % 2])
+                                .setUnchangedSince(
+                                        client.get("undone/").getHeader().getRevision())
+                                .build()));
+    }
+
+    @Test
+    void connectionChurn_victimIsUnharmed() {
+        assertUnharmed(64, (unused, i) -> {
+            try (var client = EtcdClient.connect(cluster.member(i % 3).endpoint())) {
+                client.get("absent");
+            }
+        });
+    }
+
+    /** In the order of arrival, each of the leader's victim's three writes would wait for the whole flood. */
+    private static void assertOvertakes(long operationsPerRound) {
+        assertTrue(operationsPerRound < 2 * IN_FLIGHT, operationsPerRound + " operations in a round of the victims");
+    }
+
+    private static long assertUnharmed(int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
+        return assertUnharmed(
+                OWN_ADDRESS,
+                IntStream.range(0, 12)
+                        .mapToObj(i -> cluster.member(i % 3).endpoint())
+                        .toList(),
+                inFlight,
+                aggressor);
+    }
+
+    /** Returns the aggressor's mean number of operations in a round of the victims. Tries again after an election, which a stalled host also causes. */
+    private static long assertUnharmed(
+            String victimAddress, List<String> flooded, int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
+        var perRound = new AtomicLong();
+        cluster.inOneTerm(() -> {
+            long term = cluster.term();
+            try (var atLeader = new Victim(victimAddress, cluster.leader().endpoint());
+                    var atFollower =
+                            new Victim(victimAddress, cluster.follower().endpoint());
+                    var flood = new Flood(flooded)) {
+                flood.start(inFlight, aggressor);
+                var rounds = new AtomicInteger();
+                try {
+                    Await.until("the victims outlast their TTL, and the aggressor is served", TIMEOUT, () -> {
+                        atLeader.runRound();
+                        atFollower.runRound();
+                        perRound.set(flood.succeeded() / rounds.incrementAndGet());
+                        return atLeader.hasOutlastedTtl() && atFollower.hasOutlastedTtl() && flood.succeeded() > 0;
+                    });
+                } finally {
+                    System.out.println(rounds + " rounds of the victims, " + flood);
+                }
+                atLeader.assertNothingLost();
+                atFollower.assertNothingLost();
+            }
+            assertEquals(term, cluster.term(), "term");
+        });
+        return perRound.get();
+    }
+
+    /** Waits for two responses to each watch: that it is created, and its events. */
+    private static void catchUp(EtcdClient client, WatchRequest create, int watches) {
+        try (var stream = DuplexStream.open(client.channel(), ResponseLength.of(WatchGrpc.getWatchMethod()))) {
+            for (int i = 0; i < watches; i++) stream.send(create);
+            Await.pollSlowly("the watches catch up", TIMEOUT, () -> {
+                stream.closeStatus().ifPresent(status -> {
+                    throw status.asRuntimeException();
+                });
+                return Optional.of(stream.count()).filter(count -> count >= 2 * watches);
+            });
+        }
+    }
+
+    /** Puts new values of about 1 kB, and returns the last revision. */
+    private static long fill(String prefix, int keys) {
+        var value = bytes(UUID.randomUUID().toString().repeat(28));
+        long revision = 0;
+        try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
+            for (int first = 0; first < keys; first += KEYS_PER_TXN) {
+                var txn = TxnRequest.newBuilder();
+                for (int i = first; i < first + KEYS_PER_TXN; i++)
+                    txn.addSuccessBuilder()
+                            .getRequestPutBuilder()
+                            .setKey(bytes(prefix + i))
+                            .setValue(value);
+                revision = Await.retry(
+                                "the keys are put", TIMEOUT, () -> client.call(KVGrpc.getTxnMethod(), txn.build()))
+                        .getHeader()
+                        .getRevision();
+            }
+        }
+        return revision;
+    }
+}

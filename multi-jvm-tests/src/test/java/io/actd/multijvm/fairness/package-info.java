@@ -1,0 +1,5 @@
+/** A modest client beside aggressors. */
+@NullMarked
+package io.actd.multijvm.fairness;
+
+import org.jspecify.annotations.NullMarked;
