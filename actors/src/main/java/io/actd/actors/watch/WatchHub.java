@@ -77,12 +77,17 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** From a stream: its number of watches, and how many of them are unsynced. */
     record WatcherCounts(ActorRef<WatchStream.Command> stream, int watches, int slowWatches) implements Command {}
 
+    private enum DeliveriesDue implements Command {
+        INSTANCE
+    }
+
     private static final long UNKNOWN = -1;
     private static final double GOLDEN_RATIO = 0.618033988749895;
 
     private final WatchSource source;
     private final WatchSettings settings;
     private final MemberMetrics metrics;
+    private final DeliveryBatcher batcher;
     private final WatcherGroup synced = new WatcherGroup();
     private final Map<ActorRef<WatchStream.Command>, Subscriber> subscribers = new LinkedHashMap<>();
     private final Map<Object, ClientStreams> clients = new LinkedHashMap<>();
@@ -103,7 +108,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private int slowWatches;
 
     /**
-     * Creates the behavior, which should be restarted on failure. It first reads the member's state when a stream
+     * Creates the behavior, which should be restarted on failure. It first reads the member's store when a stream
      * opens.
      */
     public static Behavior<Command> create(ReadApi member, WatchSettings settings, MemberMetrics metrics) {
@@ -119,12 +124,16 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         this.source = source;
         this.settings = settings;
         this.metrics = metrics;
+        var self = context.getSelf();
+        this.batcher =
+                new DeliveryBatcher(delay -> source.clock().schedule(delay, () -> self.tell(DeliveriesDue.INSTANCE)));
     }
 
     @Override
     public Behavior<Command> onMessage(Command message) {
         switch (message) {
             case Published published -> onPublished(published.revisions());
+            case DeliveriesDue due -> deliverAll(batcher.takeDue(), publishedRevision + 1);
             case Restored restored -> onRestored(restored.revision());
             case Open open -> onOpen(open);
             case Join join -> onJoin(join);
@@ -168,12 +177,17 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                 lagAll(subscribers.values(), before + 1);
             }
         }
+        deliverAll(reached, before + 1);
+    }
+
+    private void deliverAll(Collection<Subscriber> reached, long firstOfBatch) {
         for (var subscriber : reached) {
-            if (!subscriber.hasRegistrations()) continue;
-            if (!hasCapacity(subscriber)) lag(subscriber, before + 1);
+            if (subscriber.deliveryCount() == 0 || batcher.delays(subscriber)) continue;
+            if (!hasCapacity(subscriber)) lag(subscriber, firstOfBatch);
             else if (subscriber.client.hasRoom()) deliver(subscriber);
             else subscriber.client.waiting.add(subscriber);
         }
+        batcher.onRound(reached);
     }
 
     /** Returns false if the memory does not suffice, even without the client that uses the most. */
@@ -253,7 +267,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         long number = ++streamsOpened;
         var self = getContext().getSelf();
         var own = new WatchSource(
-                source.store(), source.headers(), open.sink().executor().orElse(source.blocking()));
+                source.store(), source.headers(), open.sink().executor().orElse(source.blocking()), source.clock());
         var client = clients.computeIfAbsent(open.sink().client(), key -> new ClientStreams(settings.forNewClient()));
         var stream = getContext()
                 .spawn(

@@ -2,6 +2,7 @@ package io.actd.actors.watch;
 
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.range.ResponseHeaders;
 import java.util.concurrent.Executor;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  * @param headers builds headers with this member's IDs and term (spec H-1)
  * @param blocking runs the history reads
  */
-record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking) {
+record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking, Clock clock) {
     /** Reads from the store, and retries if the store was replaced during the read. */
     <T> T read(Function<MvccStore, T> read) {
         while (true) {
@@ -29,6 +30,10 @@ record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor 
     }
 
     static WatchSource of(ReadApi member) {
-        return new WatchSource(() -> member.state().store(), member::header, member.blockingExecutor());
+        return new WatchSource(
+                () -> member.state().store(),
+                member::header,
+                member.blockingExecutor(),
+                member.state().current().clock());
     }
 }

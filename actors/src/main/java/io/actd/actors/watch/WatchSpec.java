@@ -117,6 +117,12 @@ record WatchSpec(
         return event.getType() == Event.EventType.PUT ? puts : deletes;
     }
 
+    static long heapBytes(List<Event> selected) {
+        long bytes = 0;
+        for (var event : selected) bytes += RevisionEvents.EVENT_OVERHEAD_BYTES + event.getSerializedSize();
+        return bytes;
+    }
+
     /** Returns the heap usage of the result of {@link #select}, without reading any value. */
     long heapBytes(List<Event> events, long revision, MvccStore store) {
         var history = prevKv ? store.history(revision, true) : null;

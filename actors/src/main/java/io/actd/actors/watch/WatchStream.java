@@ -398,18 +398,18 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             fallBehind(watch, delivery.revision());
             return;
         }
-        long heapBytes = watch.spec.heapBytes(
-                delivery.events(), delivery.revision(), source.store().get());
+        boolean unfiltered = watch.spec.prevKv() && watch.spec.puts() && watch.spec.deletes();
+        var events = unfiltered ? delivery.withPrevKv().get() : null;
+        long heapBytes = events != null
+                ? WatchSpec.heapBytes(events)
+                : watch.spec.heapBytes(
+                        delivery.events(), delivery.revision(), source.store().get());
         if (heapBytes > settings.responseShare(settings.response().inMemoryBytes(), watch.spec.fragment())) {
             enqueueLargeRevision(watch, delivery.revision());
             return;
         }
         watch.next = delivery.revision() + 1;
-        boolean shareable = watch.spec.prevKv()
-                && watch.spec.puts()
-                && watch.spec.deletes()
-                && heapBytes <= MAX_SHARED_GROWTH * delivery.bytes();
-        var events = shareable ? delivery.withPrevKv().get() : null;
+        boolean shareable = events == null && unfiltered && heapBytes <= MAX_SHARED_GROWTH * delivery.bytes();
         if (events == null)
             events = watch.spec.selectCached(
                     delivery.events(), delivery.revision(), source.store().get());

@@ -187,6 +187,7 @@ final class WatcherGroup {
     /** Removes a subscriber whose stream has stopped. */
     void remove(Subscriber subscriber) {
         leaveAll(subscriber);
+        subscriber.takeDeliveries();
         routingBytes -= subscriber.routingBytes;
     }
 }

@@ -82,11 +82,15 @@ final class WatchFixture implements AutoCloseable {
     }
 
     WatchFixture(WatchSettings settings, Executor blocking) {
+        this(settings, blocking, Clock.system());
+    }
+
+    WatchFixture(WatchSettings settings, Executor blocking, Clock clock) {
         var failpoints = new Failpoints();
         var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
         backend = new BufferedBackend(new MemoryBackend(), failpoints);
         store = MvccStore.load(backend, environment, (key, lease) -> {});
-        var source = new WatchSource(() -> store, WatchFixture::header, blocking);
+        var source = new WatchSource(() -> store, WatchFixture::header, blocking, clock);
         hub = kit.spawn(
                 Supervision.restartOnFailure(WatchHub.create(source, settings, counts), new Failpoints()), "hub");
     }
