@@ -22,7 +22,6 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URLConnection;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
@@ -52,8 +51,6 @@ public final class Main {
         // failure for 10 s.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // Pekko reads the manifests of all jars at startup. Cached, they would retain 10 MB of heap.
-        URLConnection.setDefaultUseCaches("jar", false);
         // Netty's leak detection is on by default and slows every socket write. Its setter would log before logging is
         // configured.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");

@@ -7,9 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards Pekko Cluster's connections from the peer port to Artery, which listens on loopback. Artery buffers a frame of any length on
@@ -29,14 +27,13 @@ final class ArteryRelay {
     private static final int PEKK = 0x50454b4b;
 
     private final PeerIo io;
-    private final InetSocketAddress address;
-    private final @Nullable TlsProvider tls;
+    private final PekkoCluster cluster;
+    private final TlsProvider tls;
     private final ConnectionLimiter connections = new ConnectionLimiter(MAX_CONNECTIONS);
 
-    /** @param tls null if Artery does not use TLS */
-    ArteryRelay(PeerIo io, InetSocketAddress address, @Nullable TlsProvider tls) {
+    ArteryRelay(PeerIo io, PekkoCluster cluster, TlsProvider tls) {
         this.io = io;
-        this.address = address;
+        this.cluster = cluster;
         this.tls = tls;
     }
 
@@ -44,13 +41,19 @@ final class ArteryRelay {
         return firstBytes == AKKA || firstBytes == PEKK;
     }
 
-    /** Opens a connection to Artery that closes together with the inbound one. Blocks. */
+    /** Whether Artery has started. */
+    boolean isReady() {
+        return cluster.started().isDone();
+    }
+
+    /** Opens a connection to Artery that closes together with the inbound one. Blocks. Requires {@link #isReady}. */
     Channel connect(Channel inbound, byte[] preface) throws IOException, InterruptedException {
-        var artery = io.connect(address);
+        var config = cluster.started().join().settings().config();
+        var artery = io.connect(PeerConfig.arteryBindAddress(config));
         inbound.closeFuture().addListener(closed -> artery.close());
         artery.closeFuture().addListener(closed -> inbound.close());
         artery.pipeline().addLast(new Forwarder(inbound));
-        if (tls != null) artery.pipeline().addFirst(io.sslHandler(tls.loopbackClient()));
+        if (PeerConfig.arteryHasTls(config)) artery.pipeline().addFirst(io.sslHandler(tls.loopbackClient()));
         artery.writeAndFlush(Unpooled.wrappedBuffer(preface));
         return artery;
     }

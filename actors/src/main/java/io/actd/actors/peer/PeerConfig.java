@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigParseOptions;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Builds the Pekko settings of a member's actor system, which must override all other settings. Those that do not
@@ -13,7 +14,6 @@ import java.util.Map;
  */
 public final class PeerConfig {
     private static final String ARTERY = "pekko.remote.artery.";
-    private static final String ARTERY_URL = "actd.peer.artery-url";
 
     private PeerConfig() {}
 
@@ -27,13 +27,8 @@ public final class PeerConfig {
      */
     public static Config of(InetSocketAddress bind, List<String> urls, boolean onlyTls) {
         var loopback = new PeerUrl(onlyTls, bind.getAddress().getHostAddress(), bind.getPort());
-        var url = PeerUrl.forArtery(urls.stream()
-                .filter(text -> !onlyTls || text.startsWith("https:"))
-                .toList());
-        var canonical = url.orElse(loopback);
+        var canonical = canonical(urls, onlyTls).orElse(loopback);
         var addresses = Map.of(
-                ARTERY_URL,
-                url.map(PeerUrl::toString).orElse(""),
                 ARTERY + "transport",
                 canonical.tls() ? "tls-tcp" : "tcp",
                 ARTERY + "bind.hostname",
@@ -50,9 +45,10 @@ public final class PeerConfig {
     /** Settings without Artery and Pekko Cluster. Raft needs neither. */
     public static Config withoutCluster() {
         var local = Map.ofEntries(
-                Map.entry(ARTERY_URL, ""),
                 Map.entry("pekko.actor.provider", "local"),
                 Map.entry("pekko.extensions", List.of()),
+                // Leaves out the serializers, which load hundreds of classes.
+                Map.entry("pekko.library-extensions", List.of("org.apache.pekko.stream.SystemMaterializer$")),
                 Map.entry("pekko.management.http.routes.cluster-management", ""));
         return ConfigFactory.parseMap(local).withFallback(defaults());
     }
@@ -62,13 +58,15 @@ public final class PeerConfig {
                 PeerConfig.class, "peer.conf", ConfigParseOptions.defaults().setAllowMissing(false));
     }
 
-    static boolean hasCluster(Config config) {
-        return config.getString("pekko.actor.provider").equals("cluster");
+    /** Returns the URL of an actor system with the settings of {@link #of}; empty if the other members cannot reach it. */
+    public static String arteryUrl(List<String> urls, boolean onlyTls) {
+        return canonical(urls, onlyTls).map(PeerUrl::toString).orElse("");
     }
 
-    /** Empty if the other members cannot reach this actor system. */
-    static String arteryUrl(Config config) {
-        return config.getString(ARTERY_URL);
+    private static Optional<PeerUrl> canonical(List<String> urls, boolean onlyTls) {
+        return PeerUrl.forArtery(urls.stream()
+                .filter(text -> !onlyTls || text.startsWith("https:"))
+                .toList());
     }
 
     static InetSocketAddress arteryBindAddress(Config config) {

@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts the connections of other members, and reads their handshake requests. Artery's connections go to the {@link ArteryRelay}.
@@ -49,19 +48,18 @@ final class PeerPort {
 
     private final PeerIo io;
     private final TlsProvider tls;
-    private final @Nullable ArteryRelay relay;
+    private final ArteryRelay relay;
     private final RateLimitedLogger log;
     private final BiConsumer<Channel, HandshakeRequest> onRequest;
     private final ConnectionLimiter pending = new ConnectionLimiter(MAX_PENDING);
 
     /**
-     * @param relay null if Artery does not run
      * @param onRequest runs on the event loop; must respond and close, or add a {@link PeerConnection} to the pipeline
      */
     PeerPort(
             PeerIo io,
             TlsProvider tls,
-            @Nullable ArteryRelay relay,
+            ArteryRelay relay,
             RateLimitedLogger log,
             BiConsumer<Channel, HandshakeRequest> onRequest) {
         this.io = io;
@@ -171,8 +169,12 @@ final class PeerPort {
                 context.pipeline()
                         .addLast(new FrameDecoder(), new FrameEncoder(), new RequestHandler())
                         .remove(this);
-            } else if (relay != null && ArteryRelay.isPreface(preface)) {
+            } else if (ArteryRelay.isPreface(preface)) {
                 suspended = true;
+                if (!relay.isReady()) {
+                    context.close(); // the peer's Artery connects again
+                    return;
+                }
                 var bytes = new byte[ArteryRelay.PREFACE_BYTES];
                 in.readBytes(bytes);
                 offload(channel, io.blocking, () -> relay.connect(channel, bytes), artery -> {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -29,7 +30,7 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the members' Pekko cluster and tracks its {@link Reachability}.
+ * Starts the {@link PekkoCluster} once the member has a peer, joins it, and tracks its {@link Reachability}.
  *
  * <p>A member announces its address when it connects; until then the address is derived from its peer URLs. The seed
  * nodes are the members' addresses, lowest member ID first. That member bootstraps the Pekko cluster if it finds none.
@@ -45,6 +46,8 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     /** @param arteryUrl empty if that member takes no part in the Pekko cluster */
     record Announced(long memberId, String arteryUrl) implements Command {}
 
+    private record Started(ActorSystem<?> system) implements Command {}
+
     private record MemberSeen(ClusterEvent.MemberEvent event) implements Command {}
 
     private record ReachabilitySeen(ClusterEvent.ReachabilityEvent event) implements Command {}
@@ -55,7 +58,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
 
     private final long selfId;
     private final TimerScheduler<Command> timers;
-    private final Cluster cluster;
+    private final PekkoCluster pekko;
     private final Consumer<Reachability> onChange;
     private final PeerListener listener;
     private final PeerMetrics metrics;
@@ -67,11 +70,14 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private final Map<Long, String> announced = new HashMap<>();
     private List<Address> seeds = List.of();
     private Reachability reachability = Reachability.NONE;
+    /** Null until {@link Started}. */
+    private @Nullable Cluster cluster;
 
     private ReachabilityMonitor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             long selfId,
+            PekkoCluster pekko,
             Consumer<Reachability> onChange,
             PeerListener listener,
             PeerMetrics metrics) {
@@ -83,29 +89,20 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         this.listener = listener;
         this.metrics = metrics;
         this.forgetAfter = context.getSystem().settings().config().getDuration("actd.peer.forget-removed-after");
-        this.cluster = Cluster.get(context.getSystem());
-        cluster.subscriptions()
-                .tell(Subscribe.create(
-                        context.messageAdapter(ClusterEvent.MemberEvent.class, MemberSeen::new),
-                        ClusterEvent.MemberEvent.class));
-        cluster.subscriptions()
-                .tell(Subscribe.create(
-                        context.messageAdapter(ClusterEvent.ReachabilityEvent.class, ReachabilitySeen::new),
-                        ClusterEvent.ReachabilityEvent.class));
-        context.getSystem()
-                .eventStream()
-                .tell(new EventStream.Subscribe<>(
-                        ThisActorSystemQuarantinedEvent.class,
-                        context.messageAdapter(
-                                ThisActorSystemQuarantinedEvent.class,
-                                event -> new Quarantined(event.remoteAddress().address()))));
+        this.pekko = pekko;
+        var self = context.getSelf();
+        pekko.started().thenAccept(system -> self.tell(new Started(system)));
     }
 
     /** @param onChange called with each new view of the cluster, on the actor's thread */
     static Behavior<Command> create(
-            long selfId, Consumer<Reachability> onChange, PeerListener listener, PeerMetrics metrics) {
+            long selfId,
+            PekkoCluster pekko,
+            Consumer<Reachability> onChange,
+            PeerListener listener,
+            PeerMetrics metrics) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new ReachabilityMonitor(context, timers, selfId, onChange, listener, metrics)));
+                timers -> new ReachabilityMonitor(context, timers, selfId, pekko, onChange, listener, metrics)));
     }
 
     @Override
@@ -113,6 +110,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         switch (command) {
             case Members(Collection<PeerAddress> applied) -> onMembers(applied);
             case Announced(long memberId, String arteryUrl) -> onAnnounced(memberId, arteryUrl);
+            case Started(ActorSystem<?> system) -> onStarted(system);
             case MemberSeen(ClusterEvent.MemberEvent event) -> onMember(event.member());
             case ReachabilitySeen(ClusterEvent.ReachabilityEvent event) -> onReachability(event);
             case Quarantined(Address by) ->
@@ -127,8 +125,29 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         return this;
     }
 
+    private void onStarted(ActorSystem<?> system) {
+        var context = getContext();
+        cluster = Cluster.get(system);
+        cluster.subscriptions()
+                .tell(Subscribe.create(
+                        context.messageAdapter(ClusterEvent.MemberEvent.class, MemberSeen::new),
+                        ClusterEvent.MemberEvent.class));
+        cluster.subscriptions()
+                .tell(Subscribe.create(
+                        context.messageAdapter(ClusterEvent.ReachabilityEvent.class, ReachabilitySeen::new),
+                        ClusterEvent.ReachabilityEvent.class));
+        system.eventStream()
+                .tell(new EventStream.Subscribe<>(
+                        ThisActorSystemQuarantinedEvent.class,
+                        context.messageAdapter(
+                                ThisActorSystemQuarantinedEvent.class,
+                                event -> new Quarantined(event.remoteAddress().address()))));
+        updateAddresses();
+    }
+
     private void onMembers(Collection<PeerAddress> applied) {
         members = applied;
+        if (applied.size() > 1) pekko.start();
         announced.keySet().retainAll(applied.stream().map(PeerAddress::memberId).toList());
         updateAddresses();
     }
@@ -139,8 +158,8 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     }
 
     private void updateAddresses() {
-        var system = getContext().getSystem();
-        boolean isolated = PeerConfig.arteryUrl(system.settings().config()).isEmpty();
+        if (cluster == null) return;
+        boolean isolated = pekko.arteryUrl().isEmpty();
         var self = cluster.selfMember().address();
         var addresses = new HashMap<Long, Address>();
         for (var member : members) {
@@ -149,7 +168,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                     ? List.of(announced.get(id))
                     : member.peerUrls().stream().sorted().toList();
             if (id == selfId) addresses.put(id, self);
-            else if (!isolated) PeerUrl.forArtery(urls).ifPresent(url -> addresses.put(id, url.address(system.name())));
+            else if (!isolated) PeerUrl.forArtery(urls).ifPresent(url -> addresses.put(id, url.address(self.system())));
         }
         peers = addresses;
         var current = ids().stream().map(peers::get).distinct().toList();
@@ -195,12 +214,13 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     }
 
     private void onForget(UniqueAddress removed) {
-        if (!unreachable.contains(removed) || peers.containsValue(removed.address())) return;
+        if (cluster == null || !unreachable.contains(removed) || peers.containsValue(removed.address())) return;
         getContext().getLog().info("downing {} in Pekko Cluster: it was removed and is unreachable", removed.address());
         cluster.manager().tell(new Down(removed.address()));
     }
 
     private void publish() {
+        if (cluster == null) return;
         var self = cluster.selfMember().uniqueAddress();
         var list = new ArrayList<Reachability.Peer>();
         for (long id : ids()) {

@@ -21,8 +21,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -38,6 +36,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private final PeerMetrics metrics;
     private final Environment environment;
     private final TlsProvider tls;
+    private final PekkoCluster cluster;
     private final Consumer<List<String>> onOtherIncarnation;
     private final RateLimitedLogger log;
     private final long processId;
@@ -54,10 +53,15 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
      *     cluster incarnation, a few times per second; must not block
      */
     public TcpNetwork(
-            PeerMetrics metrics, Environment environment, TlsProvider tls, Consumer<List<String>> onOtherIncarnation) {
+            PeerMetrics metrics,
+            Environment environment,
+            TlsProvider tls,
+            PekkoCluster cluster,
+            Consumer<List<String>> onOtherIncarnation) {
         this.metrics = metrics;
         this.environment = environment;
         this.tls = tls;
+        this.cluster = cluster;
         this.onOtherIncarnation = onOtherIncarnation;
         this.log = new RateLimitedLogger(LoggerFactory.getLogger(TcpNetwork.class), environment.clock());
         this.processId = environment.random().nextLong();
@@ -70,16 +74,9 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
      * @param directory responds to {@link #ask}; must not block
      * @throws IOException naming the first URL that cannot be bound
      */
-    public void listen(
-            List<String> urls,
-            ActorSystem<?> system,
-            Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory)
+    public void listen(List<String> urls, Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory)
             throws IOException {
-        var config = system.settings().config();
-        var relay = PeerConfig.hasCluster(config)
-                ? new ArteryRelay(
-                        io, PeerConfig.arteryBindAddress(config), PeerConfig.arteryHasTls(config) ? tls : null)
-                : null;
+        var relay = new ArteryRelay(io, cluster, tls);
         var port = new PeerPort(io, tls, relay, log, (channel, request) -> {
             switch (request.getPurposeCase()) {
                 case OPEN_CHANNEL -> onOpenChannel(channel, request.getOpenChannel());
@@ -186,20 +183,17 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     @Override
     public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
         var system = guardian.getSystem();
-        var config = system.settings().config();
-        ActorRef<ReachabilityMonitor.Command> reachabilityMonitor = PeerConfig.hasCluster(config)
-                ? guardian.spawn(
-                        Supervision.resumeOnFailure(
-                                ReachabilityMonitor.create(
-                                        self.memberId(), seen -> reachability = seen, listener, metrics),
-                                environment.failpoints()),
-                        "reachability-monitor")
-                : system.ignoreRef();
+        var reachabilityMonitor = guardian.spawn(
+                Supervision.resumeOnFailure(
+                        ReachabilityMonitor.create(
+                                self.memberId(), cluster, seen -> reachability = seen, listener, metrics),
+                        environment.failpoints()),
+                "reachability-monitor");
         var hello = Hello.newBuilder()
                 .setHistoryId(self.clusterId())
                 .setMemberId(self.memberId())
                 .setIncarnation(processId)
-                .setArteryUrl(PeerConfig.arteryUrl(config))
+                .setArteryUrl(cluster.arteryUrl())
                 .build();
         // A longer message would not fit into the heap when it is decoded, logged and applied.
         long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);

@@ -20,7 +20,7 @@ class PeerConfigTest {
     void actorSystem_getsTheFirstAddressThatPekkoAccepts(
             String urls, String announced, String transport, String host, int port) {
         var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(urls.split(" ")), false);
-        assertEquals(announced, PeerConfig.arteryUrl(config));
+        assertEquals(announced, PeerConfig.arteryUrl(List.of(urls.split(" ")), false));
         assertEquals(transport, config.getString("pekko.remote.artery.transport"));
         assertEquals(host, config.getString("pekko.remote.artery.canonical.hostname"));
         assertEquals(port, config.getInt("pekko.remote.artery.canonical.port"));

@@ -61,7 +61,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     final BlockingQueue<List<String>> otherIncarnations = new LinkedBlockingQueue<>();
     final Map<Long, AtomicLong> sendFailures = new ConcurrentHashMap<>();
     final Map<Long, AtomicLong> receiveFailures = new ConcurrentHashMap<>();
-    final TcpNetwork network = new TcpNetwork(this, environment, new NoTls(), otherIncarnations::add);
+    final TcpNetwork network;
     final ActorSystem<Void> system;
     final PeerTransport transport;
     final String url;
@@ -75,6 +75,8 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         var peers = withCluster
                 ? PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url), false)
                 : PeerConfig.withoutCluster();
+        var cluster = withCluster ? new SameSystemCluster(url) : PekkoCluster.NONE;
+        network = new TcpNetwork(this, environment, new NoTls(), cluster, otherIncarnations::add);
         var opened = new CompletableFuture<PeerTransport>();
         system = ActorSystem.create(
                 Behaviors.<Void>setup(context -> {
@@ -83,9 +85,10 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                 }),
                 "actd",
                 FAST.withFallback(peers).withFallback(ConfigFactory.load()));
+        cluster.started().complete(system);
         transport = opened.join();
         try {
-            network.listen(List.of(url), system, request -> new CompletableFuture<>());
+            network.listen(List.of(url), request -> new CompletableFuture<>());
         } catch (IOException e) {
             close();
             throw new UncheckedIOException(e);

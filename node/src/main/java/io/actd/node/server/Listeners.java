@@ -92,9 +92,14 @@ final class Listeners {
                 endpoint ->
                         new ClientPort(endpoint, handler, RequestClassifier.BY_ADDRESS, system, api, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
+    }
+
+    /** Opens the ports of Pekko Management, if any. They show Pekko Cluster, so this starts it and waits for it. */
+    void openManagement(ClusterSystem cluster) throws StartupException {
         for (var url : config.urls().management()) {
-            var routes = PekkoManagement.get(system).getRoutes();
-            var server = Http.get(system).newServerAt(url.host(), url.portNumber());
+            var managed = cluster.await().orElse(system);
+            var routes = PekkoManagement.get(managed).getRoutes();
+            var server = Http.get(managed).newServerAt(url.host(), url.portNumber());
             stopOnClose(await(url, server.bind(routes)));
         }
     }

@@ -9,6 +9,7 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.StorageSettings;
+import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
 import io.actd.node.config.MemberIdentity;
@@ -63,6 +64,7 @@ public final class Node {
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
     private final NodeMetrics metrics;
+    private final ClusterSystem cluster;
     private final TcpNetwork network;
     private final ActorSystem<Object> system;
 
@@ -88,10 +90,13 @@ public final class Node {
         shutdownThread.onClose(metrics::close);
         var tls = new PeerTls(
                 () -> security.peersOrOpen(config), () -> Security.memberHosts(config, opened.getNow(null)));
-        this.network = new TcpNetwork(metrics.peers(), environment, tls, this::onOtherIncarnation);
+        var systems = new ActorSystemFactory(config, host, tls, this::isReady);
+        this.cluster = new ClusterSystem(config, systems);
+        this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
         shutdownThread.onClose(network::close);
+        shutdownThread.onClose(cluster::close);
         security.audit().ifPresent(audit -> metrics.bindAuditLog(audit::dropped));
-        this.system = new ActorSystemFactory(config, host, tls, this::isReady).create(Guardian.create(this::member));
+        this.system = systems.create(Guardian.create(this::member), PeerConfig.withoutCluster());
         this.listeners = new Listeners(system, config, metrics, security);
         this.duplicateBootstrap = new DuplicateBootstrapMonitor(
                 new ClusterInfoClient(network), config, environment, () -> readyMember() != null);
@@ -133,8 +138,7 @@ public final class Node {
                 ClusterInfoService.NAME,
                 Props.empty());
         try {
-            network.listen(
-                    StartupLog.texts(config.urls().peers()), system, ClusterInfoClient.responder(directory, system));
+            network.listen(StartupLog.texts(config.urls().peers()), ClusterInfoClient.responder(directory, system));
         } catch (IOException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
@@ -167,6 +171,7 @@ public final class Node {
             watchSystem();
             openPeerPorts();
             listeners.openMetrics(identityResolver::waitReason);
+            listeners.openManagement(cluster);
             var identity = identityResolver.resolve(mode);
             StartupLog.write(config, identity, mode instanceof StartMode.Restart);
             run(identity, mode instanceof StartMode.Restart);

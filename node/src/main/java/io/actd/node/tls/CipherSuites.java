@@ -1,10 +1,12 @@
 package io.actd.node.tls;
 
+import com.google.common.base.Suppliers;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
@@ -32,7 +34,8 @@ public final class CipherSuites {
             "TLS_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)"
                     + "|TLS_ECDHE_(RSA|ECDSA)_WITH_(AES_128_(GCM_SHA256|CBC_SHA|CBC_SHA256)|AES_256_(GCM_SHA384|CBC_SHA)|CHACHA20_POLY1305(_SHA256)?)");
 
-    private static final Set<String> SUPPORTED = supported();
+    /** Lazy, because the default SSL context reads the trust store. */
+    private static final Supplier<Set<String>> SUPPORTED = Suppliers.memoize(CipherSuites::supported);
 
     private CipherSuites() {}
 
@@ -46,12 +49,14 @@ public final class CipherSuites {
 
     /** Returns the Java name of the suite; empty if this JVM does not support it. */
     public static Optional<String> find(String name) {
-        return Optional.of(OLD_NAMES.getOrDefault(name, name)).filter(SUPPORTED::contains);
+        return Optional.of(OLD_NAMES.getOrDefault(name, name)).filter(SUPPORTED.get()::contains);
     }
 
     /** Returns whether etcd or this JVM knows a suite of this name. */
     public static boolean isKnown(String name) {
-        return LEGACY.contains(name) || CURRENT.matcher(name).matches() || SUPPORTED.contains(name);
+        return LEGACY.contains(name)
+                || CURRENT.matcher(name).matches()
+                || SUPPORTED.get().contains(name);
     }
 
     /** Returns the Java names of the TLS 1.2 suites among these that this JVM supports, in the given order. */

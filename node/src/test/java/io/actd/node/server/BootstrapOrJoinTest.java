@@ -17,6 +17,7 @@ import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMetrics;
+import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
@@ -64,7 +65,7 @@ class BootstrapOrJoinTest {
                     throw new IOException("no TLS");
                 },
                 List::of);
-        networks.add(new TcpNetwork(PeerMetrics.NONE, environment, noTls, urls -> {}));
+        networks.add(new TcpNetwork(PeerMetrics.NONE, environment, noTls, PekkoCluster.NONE, urls -> {}));
         return networks.getLast();
     }
 
@@ -118,11 +119,7 @@ class BootstrapOrJoinTest {
                 requests.release();
                 return Behaviors.same();
             });
-            network()
-                    .listen(
-                            List.of(url),
-                            kit.system(),
-                            ClusterInfoClient.responder(kit.spawn(directory), kit.system()));
+            network().listen(List.of(url), ClusterInfoClient.responder(kit.spawn(directory), kit.system()));
         }
 
         void respond(DescribeResponse next) {

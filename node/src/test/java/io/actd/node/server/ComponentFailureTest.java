@@ -34,6 +34,7 @@ class ComponentFailureTest {
                         Main.class.getName(),
                         "--data-dir=" + dir.resolve("data"),
                         "--log-level=fatal",
+                        "--listen-management-urls=http://127.0.0.1:" + Ports.free(), // starts Pekko Cluster
                         "--log-outputs=" + dir.resolve("log"),
                         "--listen-peer-urls=" + peerUrl,
                         "--initial-advertise-peer-urls=" + peerUrl,

@@ -63,7 +63,7 @@ class StartupFailureTest {
     /** Pekko loads the first class when the system has only a scheduler, and the second when it has actors. */
     @ParameterizedTest
     @ValueSource(
-            strings = {"org.apache.pekko.cluster.ClusterActorRefProvider", "io.actd.actors.peer.ShutdownDeadline$Id"})
+            strings = {"org.apache.pekko.actor.LocalActorRefProvider", "org.apache.pekko.stream.SystemMaterializer$"})
     void linkageErrorWhileTheActorSystemIsCreated_isThrown(String missing) {
         var broken = new ClassLoader(getClass().getClassLoader()) {
             @Override

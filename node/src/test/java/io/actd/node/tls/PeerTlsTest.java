@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMetrics;
+import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Clock;
@@ -60,13 +61,14 @@ class PeerTlsTest {
                 PeerMetrics.NONE,
                 environment,
                 new PeerTls(() -> TlsContext.open(settings), () -> List.of("member.test")),
+                PekkoCluster.NONE,
                 urls -> {});
     }
 
     private void assertAccepted(boolean accepted, String listenUrl, String url, String version) throws Exception {
         try (var server = network("server", version);
                 var client = network("client", version)) {
-            server.listen(List.of(listenUrl), KIT.system(), request -> CompletableFuture.completedFuture(RESPONSE));
+            server.listen(List.of(listenUrl), request -> CompletableFuture.completedFuture(RESPONSE));
             Supplier<ClusterInfoResponse> ask =
                     () -> client.ask(url, ClusterInfoRequest.getDefaultInstance(), TIMEOUT, () -> {})
                             .join();
