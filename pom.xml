@@ -238,6 +238,7 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
             <argLine>${test.args}</argLine>
+            <environmentVariables><ACTD_NO_REBUILD>1</ACTD_NO_REBUILD></environmentVariables>
             <reuseForks>${test.reuse.jvms}</reuseForks>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <useManifestOnlyJar>false</useManifestOnlyJar>
@@ -275,6 +276,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
         <configuration>
           <argLine>${test.args}</argLine>
+          <environmentVariables><ACTD_NO_REBUILD>1</ACTD_NO_REBUILD></environmentVariables>
           <excludedGroups>${excluded.tags}</excludedGroups>
           <!-- Many tests wait for elections and timers: classes run in several JVMs beside each other. -->
           <forkCount>${test.jvms}</forkCount>

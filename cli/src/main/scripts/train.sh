@@ -1,6 +1,7 @@
 #!/bin/sh
 # Creates the AOT caches of actdctl and actdutl by running each once: train.sh DIST [HOME]. A failure only costs speed.
 dist=$1
+export ACTD_NO_REBUILD=1
 # Variables such as ETCD_WAL_DIR would point the training run at a real member's files or cluster.
 for name in $(env | sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
 home=${2-$(CDPATH= cd -- "$(dirname -- "$0")/../../../.." && pwd -P)}

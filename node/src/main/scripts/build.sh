@@ -27,6 +27,15 @@ print_progress() {
     done
 }
 
+# Waits for the lock on the build's files, which descriptor 9 then holds.
+lock_build() {
+    mkdir -p "$home/target"
+    exec 9>"$home/target/build.lock"
+    flock -n 9 && return
+    echo "$program: waiting for another process to finish the build"
+    flock 9
+}
+
 # ensure_built PROGRAM DIST: builds all programs unless DIST is up to date. Returns 1 if PROGRAM cannot run.
 ensure_built() (
     program=$1 dist=$2 log=$home/target/build.log
@@ -44,12 +53,7 @@ ensure_built() (
         exit
     fi
 
-    mkdir -p "$home/target"
-    exec 9>"$home/target/build.lock"
-    if ! flock -n 9; then
-        echo "$program: waiting for another process to finish the build"
-        flock 9 || exit
-    fi
+    lock_build || exit
     is_up_to_date "$dist" && exit
 
     [ ! -d "$dist/lib" ] || echo "$program: the sources have changed since the last build"
@@ -65,4 +69,24 @@ ensure_built() (
         echo "$program: the build failed; see $log"
         exit 1
     fi
+)
+
+# Whether a training run of full length has ended for the jars in directory $1.
+is_trained() {
+    [ ! -e "$1/aot-shortened" ] && aot_cache_is_valid "$1"
+}
+
+# ensure_trained DIST: creates the AOT cache of actd, once for each build and JDK. actd can run whatever the result.
+ensure_trained() (
+    program=actd dist=$1
+    [ -z "${ACTD_NO_REBUILD-}" ] && [ -w "$home" ] && [ -w "$dist" ] && ! is_trained "$dist" || exit
+    exec >&2 </dev/null
+    lock_build && ! is_trained "$dist" || exit
+    echo "actd: creating the AOT cache, with which this build starts faster; ACTD_NO_REBUILD=1 skips this"
+    # The options are meant for the member, and may name its ports and files.
+    unset ACTD_JAVA_OPTS
+    start=$(date +%s)
+    sh "$home/node/src/main/scripts/train.sh" "$dist" "$home/bin/actd" $$ 9>&- | while IFS= read -r step; do
+        printf '%5d s  %s\n' $(($(date +%s) - start)) "$step"
+    done
 )

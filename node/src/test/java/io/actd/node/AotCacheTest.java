@@ -11,8 +11,10 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launchers use the AOT cache only with the jars that it was created from, and training ignores the settings of a real member. */
+/** When {@code bin/actd} creates the AOT cache and uses it, and which options it gives the JVM. */
 class AotCacheTest {
     @TempDir
     Path dist;
@@ -48,12 +50,71 @@ class AotCacheTest {
 
     @Test
     void trainingRun_ignoresEtcdVariables() throws Exception {
-        var jdk = Files.createDirectories(dist.resolve("jdk/bin")).getParent();
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
-        var java = Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\necho \"wal=${ETCD_WAL_DIR-none}\"\n");
-        assertTrue(java.toFile().setExecutable(true));
+        fakeJava("echo \"wal=${ETCD_WAL_DIR-none}\"");
         assertEquals(
                 "wal=none", shell("ACTD_JAVA_HOME=\"$0/jdk\" ETCD_WAL_DIR=/wal sh src/main/scripts/train.sh \"$0\""));
+    }
+
+    @Test
+    void trainingFails_memberStartsAndTrainingIsNotRepeated() throws Exception {
+        createCheckout(1);
+        assertEquals("train run run", launches("actd; actd"));
+    }
+
+    @Test
+    void trainingInterrupted_isRepeated() throws Exception {
+        createCheckout(130);
+        assertEquals("train run train run", launches("actd; actd"));
+    }
+
+    @Test
+    void shortenedTraining_isRepeatedUnlessRebuildsAreOff() throws Exception {
+        createCheckout(0);
+        assertEquals(
+                "train run run train run",
+                launches("(export ACTD_TRAINING_SECONDS=0; actd); (export ACTD_NO_REBUILD=1; actd); actd"));
+    }
+
+    @Test
+    void maximumHeapOption_changesNoOtherOption() throws Exception {
+        createCheckout(0);
+        launches("actd >plain; export ACTD_JAVA_OPTS=-Xmx4g; actd >sized");
+        assertEquals(
+                Files.readString(dist.resolve("plain")).replace(" -cp ", " -Xmx4g -cp "),
+                Files.readString(dist.resolve("sized")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx128m", "-Xmx131072K", "-Xmx1g -Xmx134217728", "-XX:MaxHeapSize=128M"})
+    void smallMaximumHeap_limitsTheInitialHeap(String options) throws Exception {
+        createCheckout(0);
+        launches("export ACTD_NO_REBUILD=1 ACTD_JAVA_OPTS='" + options + "'; actd >options");
+        assertTrue(Files.readString(dist.resolve("options")).contains(" -Xms128m "));
+    }
+
+    /** An up-to-date checkout without a cache, whose JVM prints its arguments and records why it was started. */
+    private void createCheckout(int trainingStatus) throws Exception {
+        fakeJava("case $* in *TrainingRun*) echo train >>launches; exit " + trainingStatus
+                + ";; esac; echo run >>launches; echo $*");
+        shell("""
+        cd .. && cp -r --parents bin node/src/main/scripts "$0" && cd "$0"
+        mkdir -p node/target/actd && mv lib node/target/actd
+        echo 'is_up_to_date() { true; }' >>node/src/main/scripts/build.sh
+        """);
+    }
+
+    private String launches(String commands) throws Exception {
+        shell(
+                "cd \"$0\"; unset ACTD_NO_REBUILD ACTD_JAVA_OPTS; export ACTD_JAVA_HOME=\"$0/jdk\" PATH=\"$0/bin:$PATH\"; "
+                        + commands);
+        return String.join(" ", Files.readAllLines(dist.resolve("launches")));
+    }
+
+    private void fakeJava(String script) throws IOException {
+        var jdk = Files.createDirectories(dist.resolve("jdk/bin")).getParent();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        var java = Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\n" + script + "\n");
+        assertTrue(java.toFile().setExecutable(true));
     }
 
     private void write(String content) throws IOException {

@@ -18,8 +18,11 @@ import io.actd.testkit.TcpProxy;
 import io.actd.testkit.TestCa;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,6 +98,29 @@ class PeerAddressesTest {
             flags(1).put("listen-peer-urls", url("http", 1));
             start(0, 1);
             put(1);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void singleMember_startsArteryWhenItGetsAPeer() throws Exception {
+        int artery = ports[3];
+        overrides = ConfigFactory.parseMap(Map.of("pekko.remote.artery.bind.port", artery));
+        bootstrap(url("http", 0));
+        put(0);
+        assertFalse(isListening(artery));
+        overrides = ConfigFactory.empty();
+        add(1, url("http", 1), 0);
+        await(() -> isListening(artery));
+        nodes.remove(0).stop();
+        assertFalse(isListening(artery));
+    }
+
+    private static boolean isListening(int port) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (ConnectException e) {
+            return false;
         }
     }
 
@@ -236,10 +262,11 @@ class PeerAddressesTest {
 
     /** Returns when all of them serve clients. */
     private void start(int... members) throws Exception {
+        var settings = overrides;
         var host = new HostProcess() {
             @Override
             public Config overrides() {
-                return overrides;
+                return settings;
             }
 
             @Override

@@ -4,14 +4,18 @@ import com.google.protobuf.ByteString;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
-import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -33,27 +37,30 @@ final class TrainingClient implements AutoCloseable {
     private final ManagedChannel channel;
     private final TrainingDeadline deadline;
 
-    TrainingClient(String address, TrainingDeadline deadline) {
-        this.channel = NettyChannelBuilder.forTarget(address)
-                .usePlaintext()
+    TrainingClient(String address, ChannelCredentials credentials, TrainingDeadline deadline) {
+        this.channel = NettyChannelBuilder.forTarget(address, credentials)
                 .directExecutor()
                 .build();
         this.deadline = deadline;
     }
 
-    /** Watches the range [{@code key}, {@code end}) until the connection closes. */
-    void watch(String key, String end) {
-        watch(key, end, 0);
+    /** Watches the range [{@code key}, {@code end}) until the connection closes. Returns an action that requests its progress. */
+    Runnable watch(String key, String end) {
+        var call = watch(key, end, 0, new AtomicInteger());
+        return () -> call.sendMessage(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
     }
 
-    /** Like {@link #watch(String, String)}, but from revision 1. Blocks until {@code events} events have arrived. */
-    void watchHistory(String key, String end, int events) throws InterruptedException {
-        var received = watch(key, end, 1);
-        deadline.await("watch catch-up", () -> received.get() >= events);
-    }
-
-    private AtomicInteger watch(String key, String end, long startRevision) {
+    /** Like {@link #watch(String, String)}, but from a past revision. Blocks until the first events have arrived. */
+    void watchHistory(String key, String end, long startRevision) throws InterruptedException {
         var received = new AtomicInteger();
+        watch(key, end, startRevision, received);
+        deadline.await("watch catch-up", () -> received.get() > 0);
+    }
+
+    private ClientCall<WatchRequest, WatchResponse> watch(
+            String key, String end, long startRevision, AtomicInteger received) {
         var listener = new ClientCall.Listener<WatchResponse>() {
             @Override
             public void onMessage(WatchResponse response) {
@@ -67,23 +74,30 @@ final class TrainingClient implements AutoCloseable {
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .setRangeEnd(ByteString.copyFromUtf8(end))
+                        .setPrevKv(startRevision == 0)
                         .setStartRevision(startRevision))
                 .build());
-        return received;
+        return call;
     }
 
-    /** Adds a voting member and returns its ID. */
-    long addMember(String peerUrl) throws InterruptedException {
-        var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build();
-        return call(ClusterGrpc.getMemberAddMethod(), number -> request, 1, 1)
-                .getMember()
-                .getID();
+    StatusResponse status() throws InterruptedException {
+        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    void removeMember(long id) throws InterruptedException {
+        call(
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(id).build());
     }
 
     /** Asks this member, which must be the leader, to transfer leadership. */
     void moveLeader(long to) throws InterruptedException {
         var request = MoveLeaderRequest.newBuilder().setTargetID(to).build();
-        call(MaintenanceGrpc.getMoveLeaderMethod(), number -> request, 1, 1);
+        call(MaintenanceGrpc.getMoveLeaderMethod(), request);
+    }
+
+    <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws InterruptedException {
+        return call(method, number -> request, 1, 1);
     }
 
     /** Sends {@code count} requests, {@code inFlight} at a time, waits for all responses and returns the last one. */

@@ -4,7 +4,7 @@ import java.util.function.BooleanSupplier;
 
 /** The deadline of the training run, which keeps a slow host from stalling the build. */
 final class TrainingDeadline {
-    private static final long TIMEOUT_NANOS = 150_000_000_000L;
+    private static final long TIMEOUT_NANOS = 300_000_000_000L;
     private static final long POLL_INTERVAL_MILLIS = 20;
 
     private final long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;

@@ -1,5 +1,11 @@
 package io.actd.node.aot;
 
+import io.actd.node.Actd;
+import io.actd.node.tls.SelfSignedCertificate;
+import io.actd.node.tls.TlsSettings;
+import io.actd.protocol.TlsException;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -10,12 +16,18 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A member process of the training run, listening on loopback. */
+/** A member of the training run, listening on loopback. */
 final class TrainingMember implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String READY = "ready to serve client requests";
@@ -28,23 +40,17 @@ final class TrainingMember implements AutoCloseable {
             new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, EPHEMERAL_PORTS_START - 100));
 
     private final String name;
-    private final String launcher;
+
     private final Path workDir;
-    private final String jvmOption;
+
     private final TrainingDeadline deadline;
     private final int clientPort;
     private final int peerPort;
     private @Nullable Process process;
 
-    /**
-     * @param jvmOption added to the options from the launcher and the environment
-     */
-    TrainingMember(String name, String launcher, Path workDir, String jvmOption, TrainingDeadline deadline)
-            throws IOException {
+    TrainingMember(String name, Path workDir, TrainingDeadline deadline) throws IOException {
         this.name = name;
-        this.launcher = launcher;
         this.workDir = workDir;
-        this.jvmOption = jvmOption;
         this.deadline = deadline;
         this.clientPort = freePort();
         this.peerPort = freePort();
@@ -61,7 +67,7 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
-    String peerUrl() {
+    private String peerUrl() {
         return "http://" + HOST + ":" + peerPort;
     }
 
@@ -71,7 +77,23 @@ final class TrainingMember implements AutoCloseable {
     }
 
     TrainingClient connect() {
-        return new TrainingClient(HOST + ":" + clientPort, deadline);
+        return new TrainingClient(HOST + ":" + clientPort, InsecureChannelCredentials.create(), deadline);
+    }
+
+    /** Requires {@link #startProcess}. */
+    TrainingClient connectWithTls() throws IOException {
+        var credentials = TlsChannelCredentials.newBuilder()
+                .trustManager(keyFiles().certificate().toFile())
+                .build();
+        return new TrainingClient(HOST + ":" + clientPort, credentials, deadline);
+    }
+
+    private TlsSettings.KeyFiles keyFiles() throws IOException {
+        try {
+            return SelfSignedCertificate.loadOrCreate(workDir.resolve("tls"), List.of(HOST), 1);
+        } catch (TlsException e) {
+            throw new IOException(e);
+        }
     }
 
     /** Sends an HTTP/1 request: a POST, or a GET if the body is empty. */
@@ -86,27 +108,48 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
-    /** Starts or restarts the process and waits until it serves clients. */
-    void start(String initialCluster, String state) throws IOException, InterruptedException {
-        var log = Files.createTempFile(workDir, name + "-", ".log");
+    private Map<String, String> flags(String initialCluster) {
         var clientUrl = "http://" + HOST + ":" + clientPort;
-        var command = new ProcessBuilder(
-                        launcher,
-                        "--name=" + name,
-                        "--data-dir=" + workDir.resolve(name),
-                        "--listen-peer-urls=" + peerUrl(),
-                        "--initial-advertise-peer-urls=" + peerUrl(),
-                        "--listen-client-urls=" + clientUrl,
-                        "--advertise-client-urls=" + clientUrl,
-                        "--initial-cluster=" + initialCluster,
-                        "--initial-cluster-state=" + state)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
+        return Map.ofEntries(
+                Map.entry("name", name),
+                Map.entry("data-dir", workDir.resolve(name).toString()),
+                Map.entry("listen-peer-urls", peerUrl()),
+                Map.entry("initial-advertise-peer-urls", peerUrl()),
+                Map.entry("listen-client-urls", clientUrl),
+                Map.entry("advertise-client-urls", clientUrl),
+                Map.entry("initial-cluster", initialCluster),
+                // Members that are still loading classes respond slowly.
+                Map.entry("election-timeout", "5000"),
+                Map.entry("strict-reconfig-check", "false"));
+    }
+
+    /** Starts the member in this JVM, where it runs until it is removed. Completes when it serves clients. */
+    Future<Actd> startEmbedded(String initialCluster) {
+        var start = new FutureTask<>(() -> Actd.start(flags(initialCluster)));
+        Thread.ofPlatform().daemon().start(start);
+        return start;
+    }
+
+    /**
+     * Starts the member as a process, and waits until it serves clients.
+     *
+     * @param jvmOption added to the options from the launcher and the environment
+     */
+    void startProcess(String launcher, String jvmOption, String initialCluster)
+            throws IOException, InterruptedException {
+        var log = workDir.resolve(name + ".log");
+        var keys = keyFiles();
+        var flags = new HashMap<>(flags(initialCluster));
+        flags.merge("listen-client-urls", ",https://" + HOST + ":" + clientPort, String::concat);
+        var arguments =
+                new ArrayList<>(List.of(launcher, "--cert-file=" + keys.certificate(), "--key-file=" + keys.key()));
+        flags.forEach((flag, value) -> arguments.add("--" + flag + "=" + value));
+        var command = new ProcessBuilder(arguments).redirectErrorStream(true).redirectOutput(log.toFile());
         command.environment().merge("ACTD_JAVA_OPTS", jvmOption, (given, own) -> given + " " + own);
         var started = command.start();
         process = started;
         // An interrupted build leaves no member running.
-        Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> kill(started)));
         deadline.await(name + "'s start", () -> {
             if (!started.isAlive()) throw new IllegalStateException(name + " exited: " + read(log));
             return read(log).contains(READY);
@@ -121,8 +164,10 @@ final class TrainingMember implements AutoCloseable {
         }
     }
 
-    void kill() throws InterruptedException {
-        if (process != null) process.destroyForcibly().waitFor();
+    /** The JVM writes the cache in a child process. */
+    private static void kill(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
     }
 
     /** Stops the process gracefully; the JVM writes the AOT cache only on a normal exit. */
@@ -131,9 +176,9 @@ final class TrainingMember implements AutoCloseable {
         if (process == null) return;
         process.destroy();
         try {
-            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) process.destroyForcibly();
+            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) kill(process);
         } catch (InterruptedException e) {
-            process.destroyForcibly();
+            kill(process);
             Thread.currentThread().interrupt();
         }
     }

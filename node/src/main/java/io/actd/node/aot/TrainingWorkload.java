@@ -1,0 +1,136 @@
+package io.actd.node.aot;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * The requests of a Kubernetes API server and of clients with small values. Each short round has all kinds, because the JVM stops
+ * profiling a method once it is optimized, and discards its code when a request takes a branch that the profile lacks.
+ */
+final class TrainingWorkload {
+    private static final int KEYS = 256;
+    private static final int IN_FLIGHT = 32;
+    private static final String OBJECTS = "objects/";
+    private static final String OBJECTS_END = "objects0";
+
+    private final TrainingMember member;
+    private final TrainingClient client;
+    private final TrainingClient tls;
+    private final ByteString object;
+    private final Runnable requestProgress;
+
+    TrainingWorkload(TrainingMember member, TrainingClient client, TrainingClient tls) {
+        this.member = member;
+        this.client = client;
+        this.tls = tls;
+        var bytes = new byte[4096];
+        new SplittableRandom(0).nextBytes(bytes);
+        this.object = ByteString.copyFrom(bytes);
+        this.requestProgress = client.watch(OBJECTS, OBJECTS_END);
+    }
+
+    /** @param peer writes through another member, if there is one */
+    void runRound(TrainingClient peer) throws IOException, InterruptedException {
+        peer.call(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
+        client.call(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
+        long revision =
+                client.call(KVGrpc.getPutMethod(), this::put, 8, 1).getHeader().getRevision();
+        client.call(KVGrpc.getRangeMethod(), number -> range(smallKey(number)), KEYS, IN_FLIGHT);
+        updateAndList(client, KEYS);
+        updateAndList(tls, KEYS / 4);
+        requestProgress.run();
+        try (var late = member.connect()) {
+            late.watchHistory(OBJECTS, OBJECTS_END, revision);
+        }
+        useLease();
+        client.call(
+                KVGrpc.getDeleteRangeMethod(),
+                DeleteRangeRequest.newBuilder().setKey(objectKey(0)).build());
+        client.call(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(revision).build());
+        member.fetch("/v3/kv/put", "{\"key\":\"anNvbg==\"}");
+        member.fetch("/v3/kv/range", "{\"key\":\"anNvbg==\"}");
+        member.fetch("/health", "");
+    }
+
+    private void updateAndList(TrainingClient via, int count) throws InterruptedException {
+        var list = range(ByteString.copyFromUtf8(OBJECTS)).toBuilder()
+                .setRangeEnd(ByteString.copyFromUtf8(OBJECTS_END))
+                .setLimit(count);
+        var listed = via.call(KVGrpc.getRangeMethod(), list.build());
+        var revisions = new HashMap<ByteString, Long>();
+        listed.getKvsList().forEach(kv -> revisions.put(kv.getKey(), kv.getModRevision()));
+        // The last update conflicts with the first.
+        via.call(KVGrpc.getTxnMethod(), number -> update(objectKey(number % count), revisions), count + 1, IN_FLIGHT);
+        via.call(KVGrpc.getRangeMethod(), number -> range(objectKey(number)), count / 4, IN_FLIGHT);
+        via.stream(list.build());
+        list.setRevision(listed.getHeader().getRevision()).setLimit(count / 2);
+        via.call(
+                KVGrpc.getRangeMethod(),
+                number -> list.setKey(objectKey(number)).build(),
+                4,
+                2);
+    }
+
+    private void useLease() throws InterruptedException {
+        long id = client.call(
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder().setTTL(60).build())
+                .getID();
+        client.call(KVGrpc.getPutMethod(), put(0).toBuilder().setLease(id).build());
+        client.call(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        client.call(
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(id).build());
+    }
+
+    private PutRequest put(int number) {
+        return PutRequest.newBuilder()
+                .setKey(smallKey(number))
+                .setValue(object.substring(0, 256))
+                .build();
+    }
+
+    private TxnRequest update(ByteString key, Map<ByteString, Long> revisions) {
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(key)
+                        .setTarget(Compare.CompareTarget.MOD)
+                        .setModRevision(revisions.getOrDefault(key, 0L)))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(object)))
+                .addFailure(RequestOp.newBuilder().setRequestRange(range(key)))
+                .build();
+    }
+
+    private static RangeRequest range(ByteString key) {
+        return RangeRequest.newBuilder().setKey(key).build();
+    }
+
+    /** Sorted by number. */
+    private static ByteString objectKey(int number) {
+        return ByteString.copyFromUtf8(OBJECTS + (1000 + number));
+    }
+
+    private static ByteString smallKey(int number) {
+        return ByteString.copyFromUtf8("small/" + number);
+    }
+}
