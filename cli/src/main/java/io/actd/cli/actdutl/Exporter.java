@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param walDir null if it is within the data directory
  */
 record Exporter(Path dataDir, @Nullable Path walDir) {
-    // The fields of a command that only actd has. etcd may ignore the time, the grant IDs and the quota defaults.
+    // The fields of a command that only actd has. etcd may ignore those that do not change its effect.
     private static final int FIRST_ACTD_FIELD = 200;
     private static final int LAST_ACTD_FIELD = 299;
 
@@ -87,6 +87,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
                 .clearUnixMillis()
                 .clearLeaseGrantIds()
                 .clearQuotaDefaults()
+                .clearClientHash()
                 .getAllFields()
                 .keySet()) {
             if (field.getNumber() >= FIRST_ACTD_FIELD && field.getNumber() <= LAST_ACTD_FIELD)

@@ -9,6 +9,7 @@ import io.actd.node.Actd;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
@@ -41,6 +42,8 @@ class ExporterTest {
     @Test
     void unappliedEntry_isRefusedIfEtcdWouldApplyItDifferently() {
         assertNull(refusal(put(), false));
+        assertNull(refusal(
+                put().setLeaseGrant(LeaseGrantRequest.getDefaultInstance()).setClientHash(1), false));
         assertNull(refusal(InternalRaftRequest.newBuilder(), true));
         assertEquals("is subject to prefix quotas", refusal(put(), true));
         assertEquals("uses client_request_id", refusal(put().setClientRequestId(ByteString.copyFromUtf8("id")), false));
