@@ -147,14 +147,29 @@ public final class AsyncStore {
         return toStage(rpc.usage().usage(query), Function.identity());
     }
 
-    /** {@link Store#setQuota}. */
+    /** {@link Store#setQuota(String, long, long)}. */
     public CompletionStage<Void> setQuota(String prefix, long maxKeys, long maxBytes) {
-        return toStage(rpc.usage().setQuota(prefix, maxKeys, maxBytes), Function.identity());
+        return setQuota(prefix, maxKeys, maxBytes, 0);
+    }
+
+    /** {@link Store#setQuota(String, long, long, long)}. */
+    public CompletionStage<Void> setQuota(String prefix, long maxKeys, long maxBytes, long maxHistoryBytes) {
+        return toStage(rpc.usage().setQuota(prefix, maxKeys, maxBytes, maxHistoryBytes), Function.identity());
     }
 
     /** {@link Store#quotas}. */
     public CompletionStage<List<Quota>> quotas() {
         return toStage(rpc.usage().quotas(), Function.identity());
+    }
+
+    /** {@link Store#setRoleQuota}. */
+    public CompletionStage<Void> setRoleQuota(RoleQuota quota) {
+        return toStage(rpc.usage().setRoleQuota(quota), Function.identity());
+    }
+
+    /** {@link Store#roleQuotas}. */
+    public CompletionStage<List<RoleQuota>> roleQuotas() {
+        return toStage(rpc.usage().roleQuotas(), Function.identity());
     }
 
     /** {@link Store#leases}. */

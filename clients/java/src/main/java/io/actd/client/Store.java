@@ -272,20 +272,36 @@ public final class Store implements AutoCloseable {
         return await(rpc.usage().usage(query));
     }
 
+    /** Like {@link #setQuota(String, long, long, long)}, and sets the limit of the history back to its default. */
+    public void setQuota(String prefix, long maxKeys, long maxBytes) {
+        setQuota(prefix, maxKeys, maxBytes, 0);
+    }
+
     /**
-     * Limits a prefix, or removes its quota if both limits are 0. A write that would grow it beyond a limit then fails
+     * Replaces the quota of a prefix, or removes it if all limits are 0. A write that would grow it beyond a limit then fails
      * with {@link QuotaExceededException}. Needs actd, and the role {@code root}.
      *
      * @param maxKeys 0 for no limit
      * @param maxBytes limits {@link Quota#liveBytes}; 0 for no limit
+     * @param maxHistoryBytes limits {@link Quota#historyBytes}; 0 for the default
      */
-    public void setQuota(String prefix, long maxKeys, long maxBytes) {
-        await(rpc.usage().setQuota(prefix, maxKeys, maxBytes));
+    public void setQuota(String prefix, long maxKeys, long maxBytes, long maxHistoryBytes) {
+        await(rpc.usage().setQuota(prefix, maxKeys, maxBytes, maxHistoryBytes));
     }
 
     /** Lists the quotas of the prefixes that the user may read, sorted by prefix. Needs actd. */
     public List<Quota> quotas() {
         return await(rpc.usage().quotas());
+    }
+
+    /** Replaces the quota of an existing role, or removes it if it has no limits. Needs actd, and the role {@code root}. */
+    public void setRoleQuota(RoleQuota quota) {
+        await(rpc.usage().setRoleQuota(quota));
+    }
+
+    /** Lists the quotas of the user's roles, or all of them for root, sorted by role. Needs actd. */
+    public List<RoleQuota> roleQuotas() {
+        return await(rpc.usage().roleQuotas());
     }
 
     /** Administers the members of the cluster. */

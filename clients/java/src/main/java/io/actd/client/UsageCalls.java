@@ -43,12 +43,29 @@ record UsageCalls(ActiveCalls calls) {
                 usage.getWritesPerSecond());
     }
 
-    CompletableFuture<Void> setQuota(String prefix, long maxKeys, long maxBytes) {
+    CompletableFuture<Void> setQuota(String prefix, long maxKeys, long maxBytes, long maxHistoryBytes) {
         var request = QuotaSetRequest.newBuilder();
         request.getQuotaBuilder()
                 .setPrefix(bytes(Bytes.of(prefix)))
                 .setMaxKeys(maxKeys)
-                .setMaxBytes(maxBytes);
+                .setMaxBytes(maxBytes)
+                .setMaxHistoryBytes(maxHistoryBytes);
+        return set(request);
+    }
+
+    CompletableFuture<Void> setRoleQuota(RoleQuota quota) {
+        var request = QuotaSetRequest.newBuilder();
+        request.getRoleQuotaBuilder()
+                .setRole(quota.role())
+                .setMaxRequestsPerSecond(quota.maxRequestsPerSecond())
+                .setMaxWritesPerSecond(quota.maxWritesPerSecond())
+                .setMaxWriteBytesPerSecond(quota.maxWriteBytesPerSecond())
+                .setMaxWatches(quota.maxWatches())
+                .setMaxLeases(quota.maxLeases());
+        return set(request);
+    }
+
+    private CompletableFuture<Void> set(QuotaSetRequest.Builder request) {
         return calls.call(ExtensionGrpc.getQuotaSetMethod(), request.build(), done -> null, Idempotency.AT_MOST_ONCE);
     }
 
@@ -68,7 +85,26 @@ record UsageCalls(ActiveCalls calls) {
                 bytes(quota.getPrefix()),
                 quota.getMaxKeys(),
                 quota.getMaxBytes(),
+                quota.getMaxHistoryBytes(),
                 usage.getKeys(),
-                usage.getLiveBytes());
+                usage.getLiveBytes(),
+                usage.getHistoryBytes(),
+                usage.getHistoryLimitBytes());
+    }
+
+    CompletableFuture<List<RoleQuota>> roleQuotas() {
+        return calls.call(
+                ExtensionGrpc.getQuotaListMethod(),
+                QuotaListRequest.getDefaultInstance(),
+                response -> response.getRoleQuotasList().stream()
+                        .map(quota -> new RoleQuota(
+                                quota.getRole(),
+                                quota.getMaxRequestsPerSecond(),
+                                quota.getMaxWritesPerSecond(),
+                                quota.getMaxWriteBytesPerSecond(),
+                                quota.getMaxWatches(),
+                                quota.getMaxLeases()))
+                        .toList(),
+                Idempotency.READ_ONLY);
     }
 }

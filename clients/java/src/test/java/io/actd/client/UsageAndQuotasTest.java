@@ -77,14 +77,15 @@ class UsageAndQuotasTest {
     void namespace_appliesToUsageAndQuotas() throws Exception {
         store.setQuota("other/", 5, 0);
         try (var app = Store.connect(settings().withNamespace("app/"))) {
-            app.async().setQuota("", 2, 0).toCompletableFuture().get();
+            app.async().setQuota("", 2, 0, 5000).toCompletableFuture().get();
             app.put("a/1", "v");
             for (int i = 0; i < 2; i++) app.put("b", "v");
             assertEquals(
                     "actd: quota exceeded: prefix \"app/\" is limited to 2 keys",
                     assertThrows(QuotaExceededException.class, () -> app.put("c", "v"))
                             .getMessage());
-            assertEquals(List.of(new Quota(Bytes.EMPTY, 2, 0, 2, 14)), app.quotas());
+            long history = app.usage(Usage.of("")).total().historyBytes() + 64;
+            assertEquals(List.of(new Quota(Bytes.EMPTY, 2, 0, 5000, 2, 14, history, 5000)), app.quotas());
 
             var first = app.usage(Usage.of("").limit(1).hotKeys(1));
             assertEquals(List.of("a/"), names(first.children()));
@@ -92,6 +93,22 @@ class UsageAndQuotasTest {
             assertEquals(
                     List.of("b"),
                     names(app.usage(Usage.of("").after(first.nextPageToken())).children()));
+        }
+    }
+
+    @Test
+    void roleQuota_isSetListedAndRemovedInAnyNamespace() {
+        store.auth().addRole("app");
+        try (var app = Store.connect(settings().withNamespace("app/"))) {
+            app.setRoleQuota(RoleQuota.of("app")
+                    .withMaxRequestsPerSecond(1)
+                    .withMaxWritesPerSecond(2)
+                    .withMaxWriteBytesPerSecond(3)
+                    .withMaxWatches(4)
+                    .withMaxLeases(5));
+            assertEquals(List.of(new RoleQuota("app", 1, 2, 3, 4, 5)), app.roleQuotas());
+            app.setRoleQuota(RoleQuota.of("app"));
+            assertEquals(List.of(), store.roleQuotas());
         }
     }
 
@@ -110,7 +127,7 @@ class UsageAndQuotasTest {
 
     @Test
     void userWithOnePrefix_seesOnlyThatAndCannotSetQuotas() {
-        store.setQuota("mine/", 5, 0);
+        store.setQuota("mine/", 5, 0, 100);
         store.setQuota("yours/", 5, 0);
         var auth = store.auth();
         auth.addUser("root", "secret");
@@ -123,7 +140,7 @@ class UsageAndQuotasTest {
         try (var me = Store.connect(settings().withLogin("me", "secret"));
                 var root = Store.connect(settings().withLogin("root", "secret"))) {
             try {
-                assertEquals(List.of(new Quota(Bytes.of("mine/"), 5, 0, 0, 0)), me.quotas());
+                assertEquals(List.of(new Quota(Bytes.of("mine/"), 5, 0, 100, 0, 0, 0, 100)), me.quotas());
                 assertEquals(0, me.usage(Usage.of("mine/")).total().keys());
                 assertThrows(AccessDeniedException.class, () -> me.usage(Usage.of("")));
                 assertThrows(AccessDeniedException.class, () -> me.setQuota("mine/", 6, 0));
