@@ -98,7 +98,7 @@ class CorruptStoreIT {
             Files.write(table, content);
         }
         assertEquals("100", Members.get(corrupted.restart(), KEY));
-        assertTrue(corrupted.log().find(line -> line.contains("checksum")).isPresent());
+        corrupted.log().await("checksum", TIMEOUT);
     }
 
     private ServerProcess stoppedFollower(String... flags) {

@@ -98,8 +98,7 @@ class FullHeapIT {
         if (shape == Shape.LEASED_KEYS) assertTrue(puts.get() > 1_000_000, puts + " keys");
         restart(List.of(follower));
         cluster.awaitEqualHashes();
-        assertTrue(
-                follower.log().find(line -> line.contains("applied snapshot")).isPresent());
+        follower.log().await("applied snapshot", TIMEOUT);
 
         cluster.members().forEach(ServerProcess::kill9);
         restart(cluster.members());

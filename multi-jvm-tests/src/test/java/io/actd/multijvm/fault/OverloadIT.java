@@ -52,7 +52,7 @@ class OverloadIT {
             LoadResult usual = load.sendBurst(300, 10_000, VALUE_BYTES);
             LoadResult peak = usual.faster(load.sendBurst(3_000, 30_000, VALUE_BYTES));
             LoadResult over = load.sendAtRate(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
-            assertTrue(over.succeeded() < over.sent(), "no overload: " + over);
+            assertOverloaded(over, OVERLOAD);
             LoadResult recovered = load.sendBurst(300, 10_000, VALUE_BYTES);
             System.out.printf("peak %s; overload: %s; after it %s%n", peak, over, recovered);
             meanwhile = Math.max(meanwhile, over.ratioTo(peak));
@@ -78,12 +78,20 @@ class OverloadIT {
             }
             LoadResult over = load.sendAtRate(TIMES_THE_PEAK * peak.perSecond(), TTL.multipliedBy(3), VALUE_BYTES);
             System.out.printf("peak %s; overload: %s%n", peak, over);
-            assertTrue(over.succeeded() < over.sent(), "no overload: " + over);
+            assertOverloaded(over, TTL.multipliedBy(3));
             // etcdctl exits when the lease has expired, or after a TTL without a response.
             for (var holder : holders) assertTrue(holder.isAlive(), holder.log().tail(20));
         } finally {
             holders.forEach(ExternalMember::close);
         }
+    }
+
+    /** Members queue what they can serve before its deadline, so an overload may only leave a backlog. */
+    private static void assertOverloaded(LoadResult result, Duration sending) {
+        assertTrue(
+                result.succeeded() < result.sent()
+                        || result.nanos() > sending.plusSeconds(1).toNanos(),
+                "no overload: " + result);
     }
 
     /** Returns the ID in hexadecimal. */
