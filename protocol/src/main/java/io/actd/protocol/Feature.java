@@ -24,7 +24,9 @@ public enum Feature {
     /** Requests that are forwarded to the leader, and their responses, travel in batches. */
     BATCHED_FORWARDING(9, "0.1.1"),
     /** Quotas of roles, and limits on the history, leases and request IDs of tenants. The entry that grants a lease identifies its client. */
-    TENANT_QUOTAS(10, "0.1.1");
+    TENANT_QUOTAS(10, "0.1.1"),
+    /** Stores keep large values in blob files. */
+    BLOB_FILES(11, "0.1.1");
 
     private final int level;
     private final String since;

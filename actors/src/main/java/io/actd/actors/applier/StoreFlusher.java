@@ -116,6 +116,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         this.metrics = metrics;
         // An interrupted compaction resumes after a restart (spec FM-66).
         beginCompaction();
+        if (run == null) defragmentIfNeeded();
     }
 
     /** Creates the flusher, which must be spawned on {@link #dispatcher()}. */

@@ -218,10 +218,13 @@ class ActdutlTest {
     }
 
     @Test
-    void restoredMember_defragmentsAndNeedsNoMigration() {
+    void restoredMember_defragmentsAndNeedsNoMigration() throws IOException {
         var dataDir = directory.resolve("new");
         restore();
+        var blobs = Files.createDirectories(dataDir.resolve("member/snap/db/blobs"));
+        var unused = Files.write(blobs.resolve("00000000000000ff.blob"), new byte[2000]);
         assertTrue(run("defrag", "--data-dir", dataDir).err.startsWith("defragmented " + dataDir + ": "));
+        assertFalse(Files.exists(unused));
         assertEquals(0, run("migrate", "--data-dir", dataDir, "--target-version", "3.7").exitCode);
         assertFails(
                 1, "the files of actd are the same", run("migrate", "--data-dir", dataDir, "--target-version", "3.6"));

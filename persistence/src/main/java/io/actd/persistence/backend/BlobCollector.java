@@ -80,7 +80,7 @@ final class BlobCollector {
             return !victims.isEmpty();
         });
         writer.seal();
-        if (complete) victims.keySet().forEach(files::delete); // their last values were deleted meanwhile
+        if (complete) victims.keySet().forEach(this::delete); // their last values were deleted meanwhile
     }
 
     private Map<Long, Usage> choose(Collection<Usage> usages) {
@@ -103,9 +103,15 @@ final class BlobCollector {
         for (var usage : List.copyOf(usages.values())) {
             if (Arrays.compareUnsigned(usage.lastKey, key) > 0) continue;
             usages.remove(usage.file);
-            files.delete(usage.file);
+            delete(usage.file);
             afterStep.run();
         }
+    }
+
+    /** A scan may have seen a deletion that is not durable yet, so this waits for the write in progress, and throws if that has failed. */
+    private void delete(long file) {
+        exclusively.accept(() -> {});
+        files.delete(file);
     }
 
     /** Passes the pointers into these files to {@code step} in batches, with no cursor open. Returns false as soon as that does. */

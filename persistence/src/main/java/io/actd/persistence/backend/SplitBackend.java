@@ -2,6 +2,8 @@ package io.actd.persistence.backend;
 
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -49,6 +51,7 @@ public final class SplitBackend implements Backend {
     public static final String REVISIONS = "revisions";
 
     private static final byte[] FIRST = {};
+    private static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
     private static final int DELETIONS_PER_WRITE = 10_000;
 
     /**
@@ -90,7 +93,7 @@ public final class SplitBackend implements Backend {
     }
 
     private final Backend main;
-    private final Backend revisions;
+    private final BlobBackend revisions;
     private final Failpoints failpoints;
     private final AtomicLong writesStarted = new AtomicLong();
     private volatile Watermark watermark;
@@ -104,12 +107,20 @@ public final class SplitBackend implements Backend {
     private boolean mayHaveOrphans = true;
     private boolean unsynced;
 
-    private SplitBackend(Backend main, Backend revisions, Failpoints failpoints) {
+    private SplitBackend(Backend main, BlobBackend revisions, Failpoints failpoints) {
         this.main = main;
         this.revisions = revisions;
         this.failpoints = failpoints;
         this.watermark = Watermark.read(main);
         this.readable = watermark;
+        revisions.setEnabled(allowsBlobs(main.get(Bucket.CLUSTER, CLUSTER_VERSION)));
+    }
+
+    /** Until a rolling upgrade is complete, the previous release must be able to open the store. A new or restored store has no feature level. */
+    private static boolean allowsBlobs(byte @Nullable [] clusterVersion) {
+        if (clusterVersion == null) return true;
+        var version = ServerVersion.parse(RecordCodec.text(clusterVersion));
+        return version.level() == 0 || version.has(Feature.BLOB_FILES);
     }
 
     /**
@@ -160,8 +171,9 @@ public final class SplitBackend implements Backend {
                 }
             }
             revisions = opener.apply(directory.resolve(REVISIONS));
-            revisions = new BlobBackend(revisions, environment.disk(), directory, sizes);
-            var store = new SplitBackend(main, revisions, environment.failpoints());
+            var blobs = new BlobBackend(revisions, environment.disk(), directory, sizes);
+            revisions = blobs;
+            var store = new SplitBackend(main, blobs, environment.failpoints());
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
                 throw corruption(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
@@ -219,10 +231,13 @@ public final class SplitBackend implements Backend {
         var mainPart = new WriteBatch();
         var newest = watermark.newest;
         boolean stored = watermark.stored;
+        byte[] version = null;
         for (var record : batch.mutations()) {
             (record.bucket() == Bucket.KEY ? revisionsPart : mainPart)
                     .mutations()
                     .add(record);
+            if (record.bucket() == Bucket.CLUSTER && Arrays.equals(record.key(), CLUSTER_VERSION))
+                version = record.value();
             if (record.bucket() != Bucket.KEY || Arrays.compareUnsigned(record.key(), newest) < 0) continue;
             newest = record.key();
             stored = record.value() != null;
@@ -233,6 +248,8 @@ public final class SplitBackend implements Backend {
         if (deletesNewest(revisionsPart))
             main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
 
+        // The pointers of this batch become visible only together with its version.
+        if (version != null) revisions.setEnabled(allowsBlobs(version));
         boolean syncsEarlier = sync && unsynced;
         if (!revisionsPart.isEmpty() || syncsEarlier) revisions.write(revisionsPart, sync);
         failpoints.hit("backend-after-revisions");

@@ -108,6 +108,8 @@ public final class MvccStore {
         this.openReads = new OpenReads(environment.clock());
         this.recentWrites = new RecentWrites(environment.clock());
         this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
+        // Only a defragmentation frees what earlier compactions and crashes have left in blob files.
+        this.reclaimedBytes = -Math.max(0, backend.sizeBytes() - loaded.recordBytes());
         this.keyCount = index.liveKeys();
         loaded.drainLeases(leaseListener);
         long scheduled = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
@@ -273,6 +275,13 @@ public final class MvccStore {
             largest = Math.max(largest, recordBytes);
         }
         return new ReadCost(found, bytes, largest);
+    }
+
+    /** Counts the keys that a pass over a range visits, including deleted ones, up to {@code limit}. */
+    public int indexedKeys(KeyRange range, int limit) {
+        int count = 0;
+        for (var keys = index.slice(range).ascending(); count < limit && keys.next(); ) count++;
+        return count;
     }
 
     /**
@@ -514,7 +523,10 @@ public final class MvccStore {
         return reclaimableBytes() >= threshold;
     }
 
-    /** Returns the size of the records that compactions have deleted since the last {@link #defragment}. */
+    /**
+     * Returns the size of the records that compactions have deleted since the last {@link #defragment}. For the time before the store was
+     * loaded, that is estimated as all space beyond its key-values.
+     */
     public long reclaimableBytes() {
         return recordStats.removedBytes() - reclaimedBytes;
     }

@@ -167,4 +167,16 @@ final class BlobBackendTest {
         assertCollectsAllGarbage();
         assertTrue(disk.list(BLOBS).size() < 10);
     }
+
+    @Test
+    void writeFailsDuringACollection_noFileIsDeleted() throws IOException {
+        append(100);
+        delete(100);
+        var files = disk.list(BLOBS);
+        disk.limitTo(disk.usedBytes());
+        assertThrows(
+                UncheckedIOException.class,
+                () -> backend.collectBlobs(() -> assertThrows(UncheckedIOException.class, () -> append(20))));
+        assertTrue(disk.list(BLOBS).containsAll(files));
+    }
 }

@@ -1,6 +1,7 @@
 package io.actd.persistence.backend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,13 +12,16 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.protocol.ServerVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -187,6 +191,45 @@ final class SplitBackendTest {
         assertTrue(failure.toString().contains("has its revisions in the main database"), failure::toString);
         try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.empty())) {
             assertHolds(single, 1);
+        }
+    }
+
+    private static WriteBatch largePut(int number, @Nullable String clusterVersion) {
+        var batch = new WriteBatch();
+        batch.put(Bucket.KEY, new byte[] {(byte) number}, new byte[100_000]);
+        if (clusterVersion != null)
+            batch.put(Bucket.CLUSTER, RecordCodec.utf8("clusterVersion"), RecordCodec.utf8(clusterVersion));
+        return batch;
+    }
+
+    @Test
+    void rollingUpgrade_createsNoBlobFileUntilItIsComplete() {
+        var blobs = directory.resolve(BlobBackend.BLOBS);
+        try (var store = open()) {
+            store.write(largePut(1, "3.7.0+7.actd-0.1.0"), true);
+        }
+        try (var store = open()) {
+            store.write(largePut(2, null), true);
+            assertFalse(Files.exists(blobs));
+            store.write(largePut(3, ServerVersion.CURRENT.toString()), true);
+            assertTrue(Files.exists(blobs));
+        }
+    }
+
+    @Test
+    void restartBeforeTheDefragmentation_storeIsStillFragmented() {
+        try (var store = open()) {
+            store.write(largePut(1, null), true);
+            var compaction = new WriteBatch();
+            compaction.delete(Bucket.KEY, new byte[] {1});
+            store.write(compaction, true);
+        }
+        try (var backend = new BufferedBackend(open(), failpoints)) {
+            var store = MvccStore.load(backend, environment, (key, id) -> {}, 1000);
+            assertTrue(store.reclaimableBytes() >= 100_000);
+            store.defragment(nanos -> {});
+            assertEquals(0, store.reclaimableBytes());
+            assertTrue(store.sizeBytes() < ETCD_EMPTY_BYTES);
         }
     }
 }
