@@ -15,8 +15,8 @@ public interface ProposalApi {
     }
 
     /**
-     * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending
-     * (spec OP-90). Fails with a timeout error after the request timeout (spec OP-61), although the command may still
+     * Proposes a command and responds when it is applied locally. Fails immediately if too many commands are pending.
+     * Fails with a timeout error after the request timeout (spec OP-61), although the command may still
      * be applied later (P-8).
      */
     void propose(CommandPayload command, ResponseCallback callback);

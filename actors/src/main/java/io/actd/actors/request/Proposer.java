@@ -63,6 +63,15 @@ final class Proposer {
         });
     }
 
+    /** A command that the applier rejects has gone through the log too. A flood of them would otherwise look like a stalled log. */
+    private static boolean wasApplied(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Failure failure)) return true;
+        int code = failure.error().code();
+        return code != GrpcStatus.UNKNOWN
+                && code != EtcdError.TIMEOUT.code()
+                && failure.error() != EtcdError.DEADLINE_EXCEEDED;
+    }
+
     /** Spec L-1. */
     private long newLeaseId() {
         long id = member.nextRequestId() & Long.MAX_VALUE;
@@ -223,7 +232,7 @@ final class Proposer {
          */
         @Override
         public void complete(Outcome outcome) {
-            leaveLog(outcome instanceof Outcome.Success);
+            leaveLog(wasApplied(outcome));
             switch (outcome) {
                 case Outcome.Success(var message) -> response.complete(call.body(message));
                 case Outcome.Failure(var error, var detail) -> {
@@ -235,9 +244,9 @@ final class Proposer {
             }
         }
 
-        private void leaveLog(boolean succeeded) {
+        private void leaveLog(boolean applied) {
             pendingBytes(cost).addAndGet(-cost.heapBytes());
-            call.times().add(CallTimes.Phase.LOG, permit.release(succeeded));
+            call.times().add(CallTimes.Phase.LOG, permit.release(applied));
         }
 
         private void retry() {

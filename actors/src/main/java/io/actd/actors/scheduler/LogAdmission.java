@@ -87,15 +87,15 @@ public final class LogAdmission {
         /**
          * Lets the next command in. Returns how long the permit was held, in nanoseconds; 0 if it was released before.
          *
-         * @param succeeded whether the command has certainly gone through the log, so that its latency counts
+         * @param applied whether the command has certainly gone through the log, so that its latency counts
          */
-        public long release(boolean succeeded) {
+        public long release(boolean applied) {
             if (released) return 0;
             released = true;
             long now = clock.nanoTime();
             long heldNanos = now - startNanos;
             long entries = member.state().appliedIndex() - startIndex;
-            if (share == small && succeeded)
+            if (share == small && applied)
                 window.onApplied(
                         cost,
                         startNanos,

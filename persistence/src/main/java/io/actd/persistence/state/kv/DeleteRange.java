@@ -11,6 +11,8 @@ import io.actd.protocol.api.PutOptions;
 
 /** Deletes the keys of a range at one revision (spec D-1 to D-4). */
 public record DeleteRange(DeleteRangeRequest request) implements Command {
+    /** A command whose deletes visit this many keys takes long to apply. */
+    static final int MANY_KEYS = 4096;
 
     @Override
     public Policy policy() {
@@ -32,7 +34,14 @@ public record DeleteRange(DeleteRangeRequest request) implements Command {
     /** Each live key has reserved the memory for its tombstone. */
     @Override
     public Cost cost(State state) {
-        return Cost.LOOKUP;
+        return visitedKeys(request, state, MANY_KEYS) < MANY_KEYS ? Cost.LOOKUP : Cost.PAGE;
+    }
+
+    /** Counts up to {@code limit}. A single key does not count, because the size of the request covers it. */
+    static int visitedKeys(DeleteRangeRequest delete, State state, int limit) {
+        return delete.getRangeEnd().isEmpty()
+                ? 0
+                : state.store().indexedKeys(KeyRange.of(delete.getKey(), delete.getRangeEnd()), limit);
     }
 
     @Override

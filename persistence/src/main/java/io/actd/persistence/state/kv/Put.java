@@ -59,10 +59,13 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     @Override
     public Cost cost(State state) {
         var put = withFinalKey(state);
-        return KvWriter.cost(options, spaceBytes(put), heapBytes(put, options));
+        return KvWriter.cost(options, spaceBytes(put, state), heapBytes(put, options));
     }
 
-    static long spaceBytes(PutRequest put) {
+    /** A put that keeps the value stores it again. */
+    static long spaceBytes(PutRequest put, State state) {
+        if (put.getIgnoreValue())
+            return OVERHEAD_BYTES + state.store().liveSize(put.getKey()).bytes();
         return OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
     }
 

@@ -95,8 +95,21 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     @Override
     public Cost cost(State state) {
         var txn = withFinalKeys(0); // the size of a sequential key is the same at any revision
-        var cost = KvWriter.cost(options, sum(txn, Put::spaceBytes), sum(txn, put -> Put.heapBytes(put, options)));
-        return CompareEvaluator.isShort(request, state.store()) ? cost : cost.with(Work.PAGE);
+        var cost = KvWriter.cost(
+                options, sum(txn, put -> Put.spaceBytes(put, state)), sum(txn, put -> Put.heapBytes(put, options)));
+        boolean isShort = CompareEvaluator.isShort(request, state.store())
+                && visitedByDeletes(request, state, DeleteRange.MANY_KEYS) < DeleteRange.MANY_KEYS;
+        return isShort ? cost : cost.with(Work.PAGE);
+    }
+
+    private static int visitedByDeletes(TxnRequest txn, State state, int limit) {
+        int keys = 0;
+        for (var op : bothBranches(txn)) {
+            if (op.hasRequestDeleteRange())
+                keys += DeleteRange.visitedKeys(op.getRequestDeleteRange(), state, limit - keys);
+            else if (op.hasRequestTxn()) keys += visitedByDeletes(op.getRequestTxn(), state, limit - keys);
+        }
+        return keys;
     }
 
     /** Sums over the puts of the more expensive branch. */
