@@ -183,7 +183,7 @@ final class MemberActors {
         var applier = new ApplierDependencies(
                 state,
                 pending,
-                new ReadExecutor(context.getSystem().dispatchers().lookup(Scheduler.clientDispatcher())),
+                new ReadExecutor(context.getSystem().executionContext()),
                 new ApplierDependencies.Actors(watchHub, lessor, flusher),
                 dependencies.environment(),
                 dependencies.metrics());

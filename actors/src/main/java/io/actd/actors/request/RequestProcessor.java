@@ -95,8 +95,7 @@ public final class RequestProcessor {
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
-        this.proposer =
-                new Proposer(member, settings.limits(), system.dispatchers().lookup(Scheduler.clientDispatcher()));
+        this.proposer = new Proposer(member, settings.limits(), system.executionContext());
         this.roleLimits = new RoleLimits(member, authenticator);
     }
 
@@ -273,9 +272,7 @@ public final class RequestProcessor {
 
     private CompletableFuture<?> awaitAudit() {
         var capacity = audit == null ? DONE : audit.awaitCapacity();
-        return capacity.isDone()
-                ? DONE
-                : capacity.thenRunAsync(() -> {}, system.dispatchers().lookup(Scheduler.clientDispatcher()));
+        return capacity.isDone() ? DONE : capacity.thenRunAsync(() -> {}, system.executionContext());
     }
 
     private static boolean reserveRequest(Call call) {

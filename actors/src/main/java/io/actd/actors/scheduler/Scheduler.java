@@ -29,12 +29,12 @@ public final class Scheduler {
         int cpus = Math.min(configured > 0 ? configured : Runtime.getRuntime().availableProcessors(), 8);
         var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
         var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
-        lessor = new LessorAdmission(system.dispatchers().lookup(clientDispatcher()), clock);
-        log = new LogAdmission(member, system.dispatchers().lookup(clientDispatcher()), clock);
+        lessor = new LessorAdmission(system.executionContext(), clock);
+        log = new LogAdmission(member, system.executionContext(), clock);
         replies = new MemoryQueue(
                 member.memory().of(MemoryBudgets.Budget.REPLIES),
                 system.settings().config(),
-                system.dispatchers().lookup(clientDispatcher()),
+                system.executionContext(),
                 clock);
         pools.put(Operation.Work.READ, new FairPool(2 * cpus, records, clock));
         pools.put(Operation.Work.CHUNK, new FairPool(cpus, lists, clock));
@@ -42,7 +42,7 @@ public final class Scheduler {
         pools.put(Operation.Work.SCAN, new FairPool(1, member.blockingExecutor(), clock));
     }
 
-    /** Returns the dispatcher for the non-blocking work of clients, which must not delay Raft. */
+    /** Returns the dispatcher for streams and watches, thousands of which must not delay leases or unary calls. */
     public static DispatcherSelector clientDispatcher() {
         return DispatcherSelector.fromConfig("actd.client-dispatcher");
     }

@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
+import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -30,6 +31,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.Trailer;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitch;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Keep;
@@ -63,6 +66,9 @@ abstract class Exchange {
 
     private static final CompletableFuture<Void> CONTINUE = CompletableFuture.completedFuture(null);
 
+    /** Keep-alives must not wait behind the other streams, whose dispatcher runs them first in, first out. */
+    private static final Attributes PRIVILEGED = ActorAttributes.dispatcher(Dispatchers.DefaultDispatcherId());
+
     final ClientConnection connection;
     final RequestBody body;
 
@@ -79,6 +85,7 @@ abstract class Exchange {
     private MemoryBudgets.Share memory;
 
     private boolean headersOnly;
+    private boolean privileged;
     /** Whether the handler has yet to respond. */
     private boolean pending;
 
@@ -163,6 +170,7 @@ abstract class Exchange {
         memory = opened.sender.memory().of(MemoryBudgets.Budget.CONNECTIONS);
         if (!tryHold(request.sizeBytes())) return false;
         admission = opened;
+        privileged = opened.sender.privileged();
         body.chargeTo(memory);
         headersOnly = request.isHead();
         return true;
@@ -300,6 +308,7 @@ abstract class Exchange {
     final <T> void stream(Source<T, ?> chunks, Function<T, CompletionStage<Void>> writer) {
         var running = chunks.viaMat(KillSwitches.single(), Keep.right())
                 .toMat(Sink.<T>foreachAsync(1, writer::apply), Keep.both())
+                .withAttributes(privileged ? PRIVILEGED : Attributes.none())
                 .run(connection.port.materializer);
         stream = running.first();
         running.second().whenCompleteAsync((done, failure) -> onStreamEnd(failure), connection::execute);
