@@ -33,8 +33,9 @@ public final class TrainingRun {
      */
     public static void main(String[] args) {
         Logging.initialize();
-        ProcessHandle.of(Long.parseLong(args[3]))
-                .ifPresent(owner -> owner.onExit().thenRun(() -> System.exit(INTERRUPTED)));
+        // Not on the common pool, which may have one thread: the shutdown hook needs it to await the member.
+        ProcessHandle.of(Long.parseLong(args[3])).ifPresent(owner -> owner.onExit()
+                .thenRun(Thread.ofPlatform().unstarted(() -> System.exit(INTERRUPTED))::start));
         var deadline = new TrainingDeadline();
         var workDir = Path.of(args[1]);
         try (var trained = new TrainingMember("m1", workDir, deadline)) {
