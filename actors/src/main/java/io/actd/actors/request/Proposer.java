@@ -57,9 +57,14 @@ final class Proposer {
         var estimate = bulk ? Cost.PAGE : command.cost(call.state());
         long bytes = Math.max(command.request().getSerializedSize(), estimate.spaceBytes());
         var log = call.processor().scheduler().log();
-        return log.admit(call, bytes, estimate.work() != Work.LOOKUP, permit -> {
+        boolean isLong = estimate.work() != Work.LOOKUP;
+        return log.admit(call, bytes, isLong, permit -> {
             var proposal = new Proposal(command, call, permit, 1);
-            return call.processor().schedule(call, bulk ? Work.PAGE : Work.LOOKUP, proposal::admit);
+            if (!isLong) return proposal.admit();
+            return call.processor().schedule(call, Work.PAGE, () -> {
+                command.requireBoundedWork(call.state());
+                return proposal.admit();
+            });
         });
     }
 

@@ -24,6 +24,9 @@ public interface Command extends Operation {
      */
     Effect evaluate(State state, Permissions caller);
 
+    /** Rejects a command that would hold up the applier for too long. Runs on a pool before the proposal, if its work is more than a lookup. */
+    default void requireBoundedWork(State state) {}
+
     /** Writes the command into a log entry. By default, it sets the field that has the type of the request. */
     default void encode(InternalRaftRequest.Builder entry) {
         var field = InternalRaftRequest.getDescriptor().getOneofs().getFirst().getFields().stream()

@@ -46,7 +46,7 @@ public final class DeferredResponse {
             return new Read(request, request.getRevision() > 0 ? ReadRevision.of(request.getRevision()) : present);
         }
 
-        KeyRange range() {
+        public KeyRange range() {
             return KeyRange.of(request.getKey(), request.getRangeEnd());
         }
     }

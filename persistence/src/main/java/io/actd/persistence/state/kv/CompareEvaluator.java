@@ -3,36 +3,14 @@ package io.actd.persistence.state.kv;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadRevision;
-import io.actd.persistence.range.DeferredResponse;
 import io.actd.protocol.api.Compare;
-import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.mvcc.KeyValue;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Evaluates the compares of a txn (spec TX-13 to TX-16). */
 final class CompareEvaluator {
     private CompareEvaluator() {}
 
-    /** Returns whether the compares at all depths read little of the store. Visits a bounded part of the index. */
-    static boolean isShort(TxnRequest txn, MvccStore store) {
-        var reads = new ArrayList<DeferredResponse.Read>();
-        addReads(txn, ReadRevision.of(store.revision()), reads);
-        return DeferredResponse.isSmall(store, reads);
-    }
-
-    private static void addReads(TxnRequest txn, ReadRevision present, List<DeferredResponse.Read> reads) {
-        for (var compare : txn.getCompareList()) {
-            if (!isInIndex(compare))
-                reads.add(DeferredResponse.Read.previous(compare.getKey(), compare.getRangeEnd(), present));
-        }
-        for (var op : txn.getSuccessList()) if (op.hasRequestTxn()) addReads(op.getRequestTxn(), present, reads);
-        for (var op : txn.getFailureList()) if (op.hasRequestTxn()) addReads(op.getRequestTxn(), present, reads);
-    }
-
-    private static boolean isInIndex(Compare compare) {
+    static boolean isInIndex(Compare compare) {
         return compare.getRangeEnd().isEmpty() && compare.getTarget() == Compare.CompareTarget.MOD;
     }
 

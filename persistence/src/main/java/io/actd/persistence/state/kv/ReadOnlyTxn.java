@@ -43,11 +43,12 @@ public record ReadOnlyTxn(TxnRequest request) implements Query {
     @Override
     public Cost cost(State state) {
         if (request.getCompareCount() == 0) return Cost.LOOKUP;
-        return CompareEvaluator.isShort(request, state.store()) ? Cost.READ : Cost.PAGE;
+        return new TxnWork(request, state).isShort() ? Cost.READ : Cost.PAGE;
     }
 
     @Override
     public Result read(State state, Permissions caller) {
+        new TxnWork(request, state).requireBounded();
         var store = state.store();
         var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);

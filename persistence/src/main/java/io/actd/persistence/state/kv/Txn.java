@@ -97,19 +97,12 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
         var txn = withFinalKeys(0); // the size of a sequential key is the same at any revision
         var cost = KvWriter.cost(
                 options, sum(txn, put -> Put.spaceBytes(put, state)), sum(txn, put -> Put.heapBytes(put, options)));
-        boolean isShort = CompareEvaluator.isShort(request, state.store())
-                && visitedByDeletes(request, state, DeleteRange.MANY_KEYS) < DeleteRange.MANY_KEYS;
-        return isShort ? cost : cost.with(Work.PAGE);
+        return new TxnWork(request, state).isShort() ? cost : cost.with(Work.PAGE);
     }
 
-    private static int visitedByDeletes(TxnRequest txn, State state, int limit) {
-        int keys = 0;
-        for (var op : bothBranches(txn)) {
-            if (op.hasRequestDeleteRange())
-                keys += DeleteRange.visitedKeys(op.getRequestDeleteRange(), state, limit - keys);
-            else if (op.hasRequestTxn()) keys += visitedByDeletes(op.getRequestTxn(), state, limit - keys);
-        }
-        return keys;
+    @Override
+    public void requireBoundedWork(State state) {
+        new TxnWork(request, state).requireBounded();
     }
 
     /** Sums over the puts of the more expensive branch. */
