@@ -9,6 +9,7 @@ import io.actd.protocol.api.LeaseGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private static final int MAX_BACKOFF_SHIFT = 4;
     private static final int MAX_LOGINS = 3;
     private static final int MAX_NEW_IDS = 3;
+
+    /** The deadline that gRPC sends and enforces is this much later, so that {@link #tick} ends the call and gives the reasons. */
+    private static final long DEADLINE_MARGIN_MILLIS = 500;
 
     private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
@@ -286,7 +291,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     /**
      * Checks the deadline, the backoff and the hedge delay of each attempt. {@link ActiveCalls} calls it every few
-     * milliseconds; there is no other timer.
+     * milliseconds.
      */
     void tick(long now) {
         if (now - nextTickNanos < 0) return;
@@ -424,6 +429,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         }
     }
 
+    private CallOptions options() {
+        var own = Deadline.after(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+        return CallOptions.DEFAULT.withDeadline(own.offset(DEADLINE_MARGIN_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
     /** One attempt to send the request to one endpoint. */
     private final class Attempt extends ClientCall.Listener<A> {
         final Endpoint endpoint;
@@ -442,7 +452,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             this.endpoint = endpoint;
             this.token = token;
             this.call = endpoint.channel.newCall(
-                    method, CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
+                    method, options().withStreamTracerFactory(new ClientStreamTracer.Factory() {
                         @Override
                         public ClientStreamTracer newClientStreamTracer(
                                 ClientStreamTracer.StreamInfo info, Metadata headers) {

@@ -21,6 +21,8 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.testkit.Polling;
 import io.actd.testkit.TcpProxy;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -44,6 +46,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +70,7 @@ class RetryTest {
     private final List<String> revokeIds = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<?> mayRespond = CompletableFuture.completedFuture(null);
     private volatile String hint = "";
+    private volatile Deadline revokeDeadline;
     private Server server;
     private Store client;
 
@@ -101,6 +105,7 @@ class RetryTest {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            revokeDeadline = Context.current().getDeadline();
             revokeIds.add(headers.get(Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER)));
             return next.startCall(call, headers);
         }
@@ -236,6 +241,12 @@ class RetryTest {
             assertEquals(REVISION, put.join());
             assertNotSame(unresponsive, endpoints.current());
         });
+    }
+
+    @Test
+    void request_tellsTheServerItsDeadline() {
+        client.revokeLease(1);
+        assertTrue(revokeDeadline.isBefore(Deadline.after(21, TimeUnit.SECONDS)));
     }
 
     @Test
