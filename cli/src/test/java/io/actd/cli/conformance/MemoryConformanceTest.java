@@ -15,6 +15,7 @@ import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.operation.Operation.AuditKind;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
 import io.grpc.ManagedChannel;
@@ -46,12 +47,12 @@ class MemoryConformanceTest {
     /** Their values together are twice the heap. */
     private static final int CALLS = 200;
 
-    /** A member works off queued writes for much longer, with its budgets full all the time. */
-    private static final int MAX_POLLS = 15;
+    /** A flood of large requests ends after this many responses. Their values would not fit beside an idle member's objects. */
+    private static final int LARGE_REQUESTS_SERVED = 72;
 
     private static final int CHANNELS = 8;
     private static final int CASES_PER_BATCH = 20;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** These hold the effects of calls. Any other budget must return to its baseline. */
     private static final EnumSet<Budget> RETAINED =
@@ -71,7 +72,7 @@ class MemoryConformanceTest {
         server = new Server(Files.createTempDirectory(directory, "member"));
         process = server.startWithSmallHeap();
         fixture = new Fixture(server, Fixture.LARGE_BYTES);
-        awaitSteady(List.of());
+        awaitSteady(List.of(), 0);
         baseline = heldBytes();
         assertTrue(baseline.containsKey(Budget.REPLIES.label()), baseline::toString);
     }
@@ -104,7 +105,7 @@ class MemoryConformanceTest {
         var wait = new Case(get.method(), get.variant(), get.operation(), Transport.PLAIN, "GET {key}?index={last}");
         flood(List.of(wait.request(fixture)), calls -> {
             fixture.put(fixture.value());
-            awaitResponses(calls);
+            stallAndDrain(calls);
         });
     }
 
@@ -214,7 +215,8 @@ class MemoryConformanceTest {
         try {
             for (int i = 0; i < CALLS; i++)
                 calls.add(requests.get(i % requests.size()).start(server, User.ADMIN, channels.get(i % CHANNELS)));
-            awaitSteady(calls);
+            boolean large = requests.stream().allMatch(request -> request.body().length >= Fixture.LARGE_BYTES);
+            awaitSteady(calls, large ? CALLS - LARGE_REQUESTS_SERVED : 0);
             action.accept(calls);
         } finally {
             calls.forEach(Exchange::close);
@@ -231,25 +233,39 @@ class MemoryConformanceTest {
     /**
      * Waits until neither the number of responses nor the held memory changes. Some calls rightly never respond, so that
      * only takes more polls. Returning early lightens the load, but cannot fail the test.
+     *
+     * @param minWaiting also returns when fewer calls than this have no response
      */
-    private void awaitSteady(List<Exchange> calls) {
+    private void awaitSteady(List<Exchange> calls, int minWaiting) {
         Object previous = null;
         int unchanged = 0;
-        for (int poll = 0; calls.isEmpty() || poll < MAX_POLLS; poll++) {
+        while (true) {
             long waiting = calls.stream().filter(call -> !call.hasResponded()).count();
             var current = List.of(waiting, heldBytes());
             unchanged = current.equals(previous) ? unchanged + 1 : 0;
-            if (unchanged >= (waiting == 0 ? 1 : 4)) return;
+            if (waiting < minWaiting || unchanged >= (waiting == 0 ? 1 : 6)) return;
             previous = current;
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
+    }
+
+    /** Another user is served while responses are stalled. Each call gets its response when those before it are cancelled. */
+    private void stallAndDrain(List<Exchange> calls) {
+        awaitResponses(calls);
+        var get = RangeRequest.newBuilder().setKey(copyFromUtf8(fixture.key())).build();
+        assertEquals(1, server.kv().range(get).getKvsCount());
+        Polling.await("all responses begin", Exchange.TIMEOUT, Duration.ofMillis(5), () -> {
+            var responded = calls.stream().filter(Exchange::hasResponded).toList();
+            responded.forEach(Exchange::close);
+            return Optional.of(responded).filter(calls::equals);
+        });
     }
 
     private void awaitResponses(List<Exchange> calls) {
         // The others wait for the memory of the stalled ones.
         Polling.await("responses begin", Exchange.TIMEOUT, POLL_INTERVAL, () -> Optional.of(calls)
                 .filter(all -> all.stream().anyMatch(Exchange::hasResponded)));
-        awaitSteady(calls);
+        awaitSteady(calls, 0);
         Polling.await(
                 "stalled responses are accounted for", Exchange.TIMEOUT, POLL_INTERVAL, () -> Optional.of(heldBytes())
                         .filter(held -> held.values().stream().anyMatch(bytes -> bytes >= Fixture.LARGE_BYTES)));
