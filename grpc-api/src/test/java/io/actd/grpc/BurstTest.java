@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.actors.request.Caller;
+import io.actd.actors.request.service.RpcMethods;
+import io.actd.actors.scheduler.Client;
+import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.operation.Operation.Priority;
@@ -16,16 +20,21 @@ import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.TxnRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.lang.ref.WeakReference;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,8 +45,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +68,7 @@ class BurstTest {
     private static final RangeRequest GET =
             RangeRequest.newBuilder().setKey(bytes("k")).build();
 
-    private final MemoryBudgets memory = MemoryBudgets.ofHeap(128 << 20).withLimit(Budget.REPLIES, 4 << 20);
+    private MemoryBudgets memory = MemoryBudgets.ofHeap(128 << 20).withLimit(Budget.REPLIES, 4 << 20);
     private final List<ManagedChannel> channels = new ArrayList<>();
     private TestServer server;
     private TestCalls calls;
@@ -83,7 +94,7 @@ class BurstTest {
         return memory.of(budget).usedBytes();
     }
 
-    private AutoCloseable exhaust(Budget budget) {
+    private MemoryBudgets.Reservation exhaust(Budget budget) {
         var held = memory.of(budget).reserve();
         held.resize(2 * held.limitBytes());
         return held;
@@ -146,6 +157,21 @@ class BurstTest {
         assertEquals(count, calls.get("k").getKvs(0).getVersion());
     }
 
+    @Test
+    @Tag("slow")
+    void putsWithTheWindowOfALargeHeap_areAllServed(@TempDir Path dir) throws Exception {
+        server.close();
+        memory = memory.withLimit(Budget.CONNECTIONS, 256 << 20);
+        server = TestServer.start(dir, memory);
+        assertAllServed(
+                send(
+                        150,
+                        2,
+                        "Put",
+                        PUT.toBuilder().setValue(VALUE.concat(VALUE)).build()),
+                0);
+    }
+
     @ParameterizedTest
     @CsvSource({"Range, 200, 1, 200000", "Range, 2000, 1, 20000", "Range, 60, 5, 200000", "RangeStream, 60, 5, 200000"})
     @Tag("slow")
@@ -193,6 +219,31 @@ class BurstTest {
     }
 
     @Test
+    @Tag("slow")
+    void txnsWithManyOperations_areAllServed() throws Exception {
+        var txn = TxnRequest.newBuilder();
+        for (int i = 0; i < 128; i++) {
+            var key = bytes("key/" + i);
+            txn.addCompare(Compare.newBuilder().setKey(key))
+                    .addSuccess(RequestOp.newBuilder()
+                            .setRequestDeleteRange(
+                                    DeleteRangeRequest.newBuilder().setKey(key)))
+                    .addFailure(RequestOp.newBuilder()
+                            .setRequestRange(RangeRequest.newBuilder().setKey(key)));
+        }
+        List<CompletableFuture<Integer>> txns;
+        try (var full = memory.of(Budget.CALLS).reserve()) {
+            full.resize(full.limitBytes()); // the reserve suffices for a put of this size
+            txns = send(20, 1, "Txn", txn.build());
+            await(
+                    "they wait",
+                    () -> txns.getFirst().isDone()
+                            || used(Budget.CONNECTIONS) > 20L * txn.build().getSerializedSize());
+        }
+        assertAllServed(txns, 0);
+    }
+
+    @Test
     void putOverHttp1_waitsUntilItsDeadline() throws Exception {
         var json = "{\"key\":\"aw==\",\"value\":\"%s\"}".formatted("AAAA".repeat(20_000));
         var put = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/put"))
@@ -209,6 +260,66 @@ class BurstTest {
             assertEquals(200, patient.get().statusCode());
         }
         assertEquals(1, calls.get("k").getKvs(0).getVersion());
+        assertEquals(1, server.processor().activity().report(1).getClients(0).getRejections());
+    }
+
+    @Test
+    void waitInTheTransport_countsAsQueueTime() throws Exception {
+        List<CompletableFuture<Integer>> gets;
+        try (var full = exhaust(Budget.CALLS)) {
+            gets = send(
+                    2,
+                    1,
+                    "Range",
+                    GET.toBuilder().setKey(VALUE.substring(0, 5000)).build());
+            await("they wait", () -> used(Budget.CONNECTIONS) > 10_000);
+        }
+        assertAllServed(gets, 0);
+        var report = server.processor().activity().report(1);
+        assertTrue(report.getClients(0).getQueueSeconds() > 0);
+        for (var get : report.getSlowestList()) assertTrue(get.getQueueSeconds() <= get.getSeconds(), get::toString);
+    }
+
+    @Test
+    void admittedCall_isChargedToTheShareThatHadRoom() {
+        var admitted = memory.forConnection().forClient(new Client(Client.Kind.CERTIFICATE, "proxy"), false);
+        var open = new CompletableFuture<Done>();
+        var lifetime = new Caller.Lifetime(open, open, open);
+        lifetime.admittedBytes().set(32 << 10);
+        var caller = Caller.of(
+                new Caller.Origin(null, admitted, lifetime), new Caller.Credentials.Presented(null, () -> null));
+        calls.put(PUT);
+        try (var full = exhaust(Budget.REPLIES)) {
+            server.processor().serve(RpcMethods.RANGE, GET, caller, body -> {
+                body.close();
+                return body;
+            });
+            assertTrue(admitted.of(Budget.CALLS).usedBytes() > 0);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void jsonOfAWaitingCall_isNotRetained() throws Exception {
+        calls.put(PUT);
+        var json = "{\"key\":\"aw==\"}".getBytes(StandardCharsets.US_ASCII);
+        var retained = new WeakReference<>(json);
+        CompletionStage<org.apache.pekko.http.javadsl.model.HttpResponse> response;
+        try (var full = exhaust(Budget.REPLIES)) {
+            response = server.api()
+                    .handler(TrafficType.ALL)
+                    .apply(org.apache.pekko.http.javadsl.model.HttpRequest.POST("http://a/v3/kv/range")
+                            .withEntity(org.apache.pekko.util.ByteString.fromArrayUnsafe(json)));
+            json = null;
+            await("it waits", () -> server.processor().scheduler().waiting(Priority.NORMAL) == 1);
+            System.gc();
+            assertTrue(retained.refersTo(null));
+        }
+        response.toCompletableFuture()
+                .get()
+                .getAttribute(Exchanges.RELEASE)
+                .orElseThrow()
+                .run();
     }
 
     @Test

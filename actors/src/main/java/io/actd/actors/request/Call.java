@@ -76,7 +76,17 @@ public final class Call implements Requester {
         this.outcome = root == null ? new CompletableFuture<>() : root.outcome;
         this.times = root == null ? new CallTimes() : root.times;
         this.memory = root != null ? root.memory : clientMemory();
-        this.requestMemory = memory(Budget.CALLS).reserve();
+        this.requestMemory = requestShare().reserve();
+    }
+
+    /**
+     * An admitted request is charged to the share in which the transport has found room, even if its client turns out to be another.
+     * Otherwise that share would never fill up, and would admit requests without limit.
+     */
+    private MemoryBudgets.Share requestShare() {
+        var lifetime = caller.origin().lifetime();
+        boolean admitted = lifetime != null && lifetime.admittedBytes().get() > 0;
+        return admitted ? caller.memory(Budget.CALLS, memory) : memory(Budget.CALLS);
     }
 
     /** If the transport has found the user, the token is not validated again for this. */

@@ -35,7 +35,9 @@ final class CallMeter {
         this.method = method;
         this.call = call;
         this.isStream = method.descriptor().isServerStreaming();
-        this.startNanos = activity.nanoTime();
+        long queuedNanos = call.caller().origin().queuedNanos();
+        this.startNanos = activity.nanoTime() - queuedNanos;
+        if (queuedNanos > 0) call.onDequeued(queuedNanos);
     }
 
     void onStreamRequest(long bytes) {

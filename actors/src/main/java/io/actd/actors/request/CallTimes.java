@@ -5,7 +5,7 @@ package io.actd.actors.request;
 public final class CallTimes {
     /** What a call waits for. */
     public enum Phase {
-        /** Its turn in the scheduler. */
+        /** Its turn or its memory, in the transport and in the scheduler. */
         QUEUE,
         /** The leader's confirmation, and the entries before it. */
         READ_INDEX,

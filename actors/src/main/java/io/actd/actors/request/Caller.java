@@ -44,7 +44,12 @@ public record Caller(
     public record Origin(
             @Nullable InetSocketAddress address,
             @Nullable MemoryBudgets memory,
-            @Nullable Lifetime lifetime) {}
+            @Nullable Lifetime lifetime) {
+        /** Returns how long the request has waited in the transport's queues. */
+        public long queuedNanos() {
+            return lifetime == null ? 0 : lifetime.queuedNanos;
+        }
+    }
 
     /**
      * The end of a call on its transport.
@@ -54,16 +59,23 @@ public record Caller(
      * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
      * @param admittedBytes the memory for calls that the transport has just found free for this request. The call takes it once,
      *     even if another one has been faster
+     * @param queuedNanos how long the request has waited in the transport's queues
      */
     public record Lifetime(
             CompletableFuture<Done> cancelled,
             CompletableFuture<Done> closed,
             CompletableFuture<Done> released,
-            AtomicLong admittedBytes) {
+            AtomicLong admittedBytes,
+            long queuedNanos) {
         /** Creates the lifetime of a request for which no memory is promised. */
         public Lifetime(
                 CompletableFuture<Done> cancelled, CompletableFuture<Done> closed, CompletableFuture<Done> released) {
-            this(cancelled, closed, released, new AtomicLong());
+            this(cancelled, closed, released, new AtomicLong(), 0);
+        }
+
+        /** Returns the same lifetime for a request that has waited this long. */
+        public Lifetime afterQueuing(long nanos) {
+            return nanos == queuedNanos ? this : new Lifetime(cancelled, closed, released, admittedBytes, nanos);
         }
     }
 

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.actd.actors.activity.RecentActivity;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.scheduler.Client;
+import io.actd.actors.scheduler.Flow;
 import io.actd.actors.scheduler.Scheduler;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
@@ -395,6 +396,17 @@ public final class RequestProcessor {
     /** Returns whose share a caller uses. */
     public Client client(Caller caller) {
         return authenticator.client(caller);
+    }
+
+    /** Records a request that has ended in the transport, because it was rejected for lack of memory or its client has gone. */
+    public void recordUnserved(Flow flow, long queuedNanos, boolean rejected) {
+        var client = activity.of(flow.client(), activity.nanoTime());
+        client.addRequest(0);
+        client.addResponse(0, queuedNanos, 0);
+        if (queuedNanos > 0) metrics.recordQueued(flow.priority(), queuedNanos);
+        if (!rejected) return;
+        client.addRejection();
+        metrics.recordRejection(flow.priority());
     }
 
     /** Returns the queues of the log and the read pools. */

@@ -73,7 +73,7 @@ public final class Metadata {
         deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, MAX_TIMEOUT_NANOS));
     }
 
-    /** Returns the caller that sent this metadata with the request. */
+    /** Returns the caller that sent this metadata with the request. Time in the transport's queues counts toward its deadline. */
     public Caller caller(HttpRequest request) {
         var credential = token != null ? token : authorization;
         var tls = gateway
@@ -97,7 +97,7 @@ public final class Metadata {
                 version,
                 traceParent,
                 requestId,
-                deadlineNanos,
+                deadlineNanos == 0 ? 0 : Math.max(1, deadlineNanos - origin.queuedNanos()),
                 put);
     }
 

@@ -16,6 +16,7 @@ import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.RpcException;
 import io.actd.grpc.call.NestedMessageCounter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.BitSet;
@@ -40,10 +41,15 @@ final class JsonReader {
 
     private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
 
+    /** Longer Base64 is decoded in place if possible, because the parser's text takes five times its length. */
+    private static final int MAX_COPIED_BYTES = 4 << 10;
+
     private final JsonParser in;
+    private final ByteBuffer input;
     private final NestedMessageCounter nested = new NestedMessageCounter();
 
-    private JsonReader(JsonParser in) {
+    private JsonReader(JsonParser in, ByteBuffer input) {
+        this.input = input;
         this.in = in;
     }
 
@@ -62,7 +68,7 @@ final class JsonReader {
             var in = FACTORY.createParser(json, from, json.length - from);
             in.nextToken();
             var message = empty.newBuilderForType();
-            new JsonReader(in).fields(message);
+            new JsonReader(in, ByteBuffer.wrap(json, from, json.length - from).slice()).fields(message);
             @SuppressWarnings("unchecked")
             var read = (Q) message.build();
             in.close(); // recycles its buffers
@@ -162,7 +168,10 @@ final class JsonReader {
                 fields(inner);
                 yield inner.build();
             }
-            case BYTE_STRING -> bytes(field, string(field));
+            case BYTE_STRING -> {
+                var large = token == JsonToken.VALUE_STRING ? largeBytes() : null;
+                yield large != null ? large : bytes(field, string(field));
+            }
             case STRING -> requireValidUnicode(field, string(field));
             case LONG -> number(field);
             case INT -> int32(field);
@@ -198,6 +207,22 @@ final class JsonReader {
         long number = number(field);
         if (number != (int) number) throw invalidValue(field);
         return (int) number;
+    }
+
+    /** Decodes the current string if it is long, in the standard alphabet and without escapes. Otherwise returns null. */
+    private @Nullable ByteString largeBytes() {
+        if (input.limit() <= MAX_COPIED_BYTES) return null;
+        int quote = (int) in.currentTokenLocation().getByteOffset();
+        if (quote < 0) return null; // not UTF-8
+        int end = quote + 1;
+        while (end < input.limit() && input.get(end) != '"') end++;
+        if (end - quote <= MAX_COPIED_BYTES) return null;
+        try {
+            var decoded = Base64.getDecoder().decode(input.slice(quote + 1, end - quote - 1));
+            return UnsafeByteOperations.unsafeWrap(decoded.array(), decoded.arrayOffset(), decoded.limit());
+        } catch (IllegalArgumentException otherForm) {
+            return null;
+        }
     }
 
     /**

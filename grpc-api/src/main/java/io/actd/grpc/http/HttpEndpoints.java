@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -116,7 +117,9 @@ public final class HttpEndpoints {
             return completed(request, access.withCors(request, HttpResponse.create()));
         }
         if (!access.allowsOrigin(request)) return completed(request, HttpResponses.plainText(403, FOREIGN_ORIGIN));
-        return respond(request).thenApply(response -> access.withCors(request, response));
+        // A call may wait for long, and no budget counts the body from which it was decoded.
+        var head = request.withEntity(HttpEntities.EMPTY);
+        return respond(request).thenApply(response -> access.withCors(head, response));
     }
 
     /**
@@ -145,7 +148,7 @@ public final class HttpEndpoints {
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(materializer);
         try {
-            return routes.apply(request);
+            return routes.apply(request.withEntity(HttpEntities.EMPTY));
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the event loop.
  */
 final class Admission implements Requester {
-    /** What a call may take beyond the size of its request, as for the operations of a txn. */
-    private static final int CALL_OVERHEAD_BYTES = 24 << 10;
-
     /** The heap of a waiting request, apart from its head and body. */
     private static final int WAITING_BYTES = 512;
 
@@ -39,7 +36,11 @@ final class Admission implements Requester {
         COLLECTING,
         AWAITING_TURN,
         AWAITING_CALL_MEMORY,
-        DONE
+        DONE;
+
+        boolean isQueued() {
+            return this == AWAITING_BODY_MEMORY || this == AWAITING_TURN || this == AWAITING_CALL_MEMORY;
+        }
     }
 
     final RequestHead head;
@@ -52,6 +53,8 @@ final class Admission implements Requester {
     private Step step = Step.RECEIVING;
     private boolean counted;
     private long sinceNanos;
+    private long stepSinceNanos;
+    private long queuedNanos;
     private long timeoutNanos = -1;
     private @Nullable CompletableFuture<?> waiter;
     private @Nullable Future<?> timer;
@@ -128,7 +131,7 @@ final class Admission implements Requester {
 
     private void awaitCallMemory() {
         var share = sender.memory().of(Budget.CALLS);
-        long bytes = (long) exchange.body.receivedBytes() + CALL_OVERHEAD_BYTES;
+        long bytes = route.callBytes(exchange.body.receivedBytes());
         if (!connection.queues.calls.hasWaiters(share) && share.hasRoom(bytes)) exchange.handle(bytes);
         else if (route.priority() == Priority.STATUS || !tryCount()) exchange.handle(0);
         else
@@ -164,9 +167,21 @@ final class Admission implements Requester {
         enter(Step.DONE);
     }
 
+    /** Returns the time in the queues that the request has left. */
+    long queuedNanos() {
+        return queuedNanos;
+    }
+
+    /** Records a request that does not become a call. */
+    void recordUnserved(boolean rejected) {
+        connection.port.classifier.recordUnserved(flow(), queuedNanos, rejected);
+    }
+
     private void enter(Step next) {
         var previous = step;
         step = next;
+        if (previous.isQueued()) queuedNanos += System.nanoTime() - stepSinceNanos;
+        if (next.isQueued()) stepSinceNanos = System.nanoTime();
         if (timer != null) timer.cancel(false);
         if (waiter != null) waiter.complete(null);
         timer = null;
@@ -201,6 +216,6 @@ final class Admission implements Requester {
 
     @Override
     public void onDequeued(long waitedNanos) {
-        // The times of a call begin with its handler.
+        // Measured in enter, for all queues.
     }
 }

@@ -168,7 +168,10 @@ abstract class Exchange {
     final boolean open(RequestHead request) {
         var opened = new Admission(this, request);
         memory = opened.sender.memory().of(MemoryBudgets.Budget.CONNECTIONS);
-        if (!tryHold(request.sizeBytes())) return false;
+        if (!tryHold(request.sizeBytes())) {
+            opened.recordUnserved(true);
+            return false;
+        }
         admission = opened;
         privileged = opened.sender.privileged();
         body.chargeTo(memory);
@@ -195,13 +198,16 @@ abstract class Exchange {
         if (!body.isComplete()) allow(0);
         if ((!body.isComplete() || body.isDiscarding()) && !tryReserveStreamMemory()) {
             body.discard();
+            admitted.recordUnserved(true);
             var status = RpcException.noMemory().status();
             var response = GrpcResponses.failed(status);
             respond(admitted.head.isGrpc() ? response : Exchanges.withRetryHint(response.withStatus(429), status));
             return;
         }
+        // The call of a stream starts without its body, and records the failure itself.
+        if (body.isRejected() && admitted.isUnary()) admitted.recordUnserved(true);
         var budgets = admitted.sender.memory();
-        var template = template().addAttribute(Exchanges.LIFETIME, lifetime);
+        var template = template().addAttribute(Exchanges.LIFETIME, lifetime.afterQueuing(admitted.queuedNanos()));
         if (memory != connection.memory) template = template.addAttribute(Exchanges.MEMORY, budgets);
         try {
             boolean large = admittedBytes > 0 && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;
@@ -348,7 +354,7 @@ abstract class Exchange {
         var buffer = connection.channel.alloc().ioBuffer(length, length);
         try {
             bytes.writeTo(buffer.nioBuffer(0, length));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             buffer.release();
             throw e;
         }
@@ -462,7 +468,9 @@ abstract class Exchange {
     /** Frees all memory, and cancels whatever still works on the request. May be repeated. */
     final void close() {
         if (!lifetime.closed().complete(Done.getInstance())) return;
+        var waiting = admission;
         endAdmission();
+        if (waiting != null) waiting.recordUnserved(false);
         body.discard();
         releaseResponse();
         freeChunk();

@@ -457,11 +457,14 @@ final class Http2Handler extends Http2ConnectionHandler {
             updateInitialWindow(context);
         }
 
-        /** The surplus makes Netty send the update now, and keeps the window open if the initial one shrinks. */
+        /** A surplus of at least the initial window makes Netty send the update now, and keeps the stream open if that window shrinks. */
         @Override
         void allow(int bytes) {
             try {
-                decoder().flowController().incrementWindowSize(stream, bytes + STREAM_WINDOW_BYTES);
+                decoder()
+                        .flowController()
+                        .incrementWindowSize(
+                                stream, bytes + Math.max(STREAM_WINDOW_BYTES, settings.initialWindowBytes));
                 client.flushSoon();
             } catch (Http2Exception e) {
                 onError(context, true, e);

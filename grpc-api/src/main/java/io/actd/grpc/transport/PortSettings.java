@@ -2,7 +2,6 @@ package io.actd.grpc.transport;
 
 import com.typesafe.config.Config;
 import io.actd.grpc.config.ApiConfig;
-import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.time.Duration;
 
 /** The effective limits of a client port. {@code reference.conf} and {@link ApiConfig} describe them. */
@@ -28,7 +27,7 @@ final class PortSettings {
     final Duration pingTimeout;
 
     PortSettings(Config root, ApiConfig.ConnectionLimits limits, long memoryBytes) {
-        initialWindowBytes = Math.clamp(memoryBytes / WINDOWS_PER_BUDGET, 16 << 10, Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        initialWindowBytes = Math.clamp(memoryBytes / WINDOWS_PER_BUDGET, 16 << 10, 256 << 10);
         connectionWindowBytes = Math.clamp(memoryBytes / 4, 1 << 20, 16 << 20);
         var config = root.getConfig("actd.api");
         long heapBytes = Runtime.getRuntime().maxMemory();

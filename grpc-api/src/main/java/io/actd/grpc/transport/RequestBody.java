@@ -110,6 +110,11 @@ final class RequestBody {
         discard();
     }
 
+    /** Whether the body has failed for lack of memory. */
+    boolean isRejected() {
+        return failure instanceof RpcException;
+    }
+
     boolean isComplete() {
         return complete;
     }

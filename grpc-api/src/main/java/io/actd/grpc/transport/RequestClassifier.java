@@ -6,13 +6,13 @@ import io.actd.actors.request.RequestProcessor;
 import io.actd.actors.request.RpcMethod;
 import io.actd.actors.request.service.RpcMethods;
 import io.actd.actors.scheduler.Client;
+import io.actd.actors.scheduler.Flow;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.persistence.operation.Operation.Priority;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -22,24 +22,29 @@ public final class RequestClassifier {
     public static final RequestClassifier BY_ADDRESS = new RequestClassifier();
 
     /** @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream */
-    record Route(Priority priority, long maxBodyBytes) {}
+    record Route(Priority priority, long maxBodyBytes, boolean isTxn) {
+        /** Estimates the memory of a call. A txn takes more for each operation, of which the default limits allow 384 on one level. */
+        long callBytes(long bodyBytes) {
+            return bodyBytes + Math.clamp(isTxn ? 16 * bodyBytes : 0, 24 << 10, 64 << 10);
+        }
+    }
 
-    private static final Route OTHER = new Route(Priority.NORMAL, 0);
+    private static final Route OTHER = new Route(Priority.NORMAL, 0, false);
 
     private final Map<String, Route> routes = new HashMap<>();
     private final Route put;
-    private final Function<Caller, Client> clients;
+    private final @Nullable RequestProcessor processor;
 
     private RequestClassifier() {
         this.put = OTHER;
-        this.clients = caller -> Client.at(caller.origin().address());
+        this.processor = null;
     }
 
     /** @param jsonRoutes the methods of the JSON gateway by their paths */
     public RequestClassifier(RequestProcessor processor, Map<String, RpcMethod<?>> jsonRoutes) {
         long maxBytes = processor.settings().limits().maxReceiveBytes();
-        this.put = new Route(Priority.NORMAL, maxBytes);
-        this.clients = processor::client;
+        this.put = new Route(Priority.NORMAL, maxBytes, false);
+        this.processor = processor;
         for (var method : RpcMethods.all()) {
             var name = method.descriptor();
             add(
@@ -49,12 +54,17 @@ public final class RequestClassifier {
         }
         jsonRoutes.forEach((path, method) -> add(path, method, maxBytes / 3 * 4)); // base64
         for (var path : List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check"))
-            routes.put(path, new Route(Priority.STATUS, 0));
+            routes.put(path, new Route(Priority.STATUS, 0, false));
     }
 
     private <Q extends Message> void add(String path, RpcMethod<Q> method, long maxBodyBytes) {
         var policy = method.operation().apply(method.prototype(), Caller.MEMBER).policy();
-        routes.put(path, new Route(policy.priority(), method.descriptor().isServerStreaming() ? 0 : maxBodyBytes));
+        routes.put(
+                path,
+                new Route(
+                        policy.priority(),
+                        method.descriptor().isServerStreaming() ? 0 : maxBodyBytes,
+                        method.equals(RpcMethods.TXN)));
     }
 
     Route route(RequestHead head) {
@@ -65,6 +75,12 @@ public final class RequestClassifier {
     Client client(HttpRequest connection, @Nullable String token) {
         var metadata = new Metadata();
         if (token != null) metadata.add("token", token);
-        return clients.apply(metadata.caller(connection));
+        var caller = metadata.caller(connection);
+        return processor == null ? Client.at(caller.origin().address()) : processor.client(caller);
+    }
+
+    /** See {@link RequestProcessor#recordUnserved}. */
+    void recordUnserved(Flow flow, long queuedNanos, boolean rejected) {
+        if (processor != null) processor.recordUnserved(flow, queuedNanos, rejected);
     }
 }

@@ -59,7 +59,8 @@ final class ConnectionShare extends MemoryBudgets.Share {
         this.member = member;
         this.privileged = privileged;
         // Every open stream needs memory of its connection, and cannot wait for it.
-        this.limitPerReserve = (budget == MemoryBudgets.Budget.CONNECTIONS ? 1 : 4) * (privileged ? 2 : 1);
+        if (budget == MemoryBudgets.Budget.CONNECTIONS) this.limitPerReserve = privileged ? 8 : 1;
+        else this.limitPerReserve = privileged ? 16 : 8;
     }
 
     @Override

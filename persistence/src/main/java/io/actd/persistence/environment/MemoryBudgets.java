@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Limits the heap that one member may use for the data of clients and peers, with a separate limit for each
  * {@link Budget}.
  *
- * <p>Together the limits leave a tenth of the heap for data that no budget counts. To keep that headroom, the limits
- * for requests, responses and other transient data shrink as {@link Budget#STATE} grows, down to 55 % when it is full.
+ * <p>Together the limits and their {@link ConnectionShare reserves} leave a tenth of the heap for data that no budget counts.
+ * To keep that headroom, the limits for requests, responses and other transient data shrink as {@link Budget#STATE} grows,
+ * down to 55 % when it is full.
  *
  * <p>A connection sees the budgets through a {@link #forClient view}, which keeps it from using up the memory of others. Thread-safe.
  */
@@ -37,7 +38,7 @@ public final class MemoryBudgets {
      */
     public enum Budget {
         /** Raft log entries. The limit applies to entries that are kept only for peers. */
-        LOG(10, 256),
+        LOG(5, 256),
         /** Client requests that are partly received. */
         REQUESTS(5, 256),
         /** Client connections: open calls with their metadata, unread requests, and short unsent responses. */
@@ -55,11 +56,11 @@ public final class MemoryBudgets {
         /** Records that are applied but not yet durable in the store. */
         STORE(7, 64),
         /** Responses to clients that are not yet written to the socket. */
-        REPLIES(12, 512),
+        REPLIES(10, 512),
         /** Events queued for slow watchers. */
         WATCHES(6, 256),
         /** Open watch streams, their watches, and the requests that will create watches. */
-        WATCHERS(10, 1024),
+        WATCHERS(8, 1024),
         /** Recently written or read key-values, outside the heap. */
         CACHE(3, 64),
         /** The records that the DNS server answers from. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,28 @@ class MemoryBudgetsTest {
                     .mapToLong(budget -> memory.of(budget).limitBytes());
             assertTrue(stateBytes + others.sum() <= heapBytes / 100 * 90, "with a state of " + stateBytes);
         }
+    }
+
+    @Test
+    void allBudgetsAndReservesAreFull_headroomIsLeft() {
+        long heapBytes = 128 << 20;
+        var memory = MemoryBudgets.ofHeap(heapBytes);
+        var ofClients = List.of(
+                Budget.REQUESTS,
+                Budget.CONNECTIONS,
+                Budget.CALLS,
+                Budget.OPEN_CALLS,
+                Budget.RENEWALS,
+                Budget.REPLIES,
+                Budget.WATCHERS);
+        long usedBytes = 0;
+        for (var budget : EnumSet.complementOf(EnumSet.of(Budget.STATE, Budget.CACHE))) {
+            memory.of(budget).acquire(memory.of(budget).limitBytes());
+            for (int i = 0; ofClients.contains(budget) && i < 400; i++)
+                fill(memory.forConnection().forClient(i, i % 2 == 0).of(budget));
+            usedBytes += memory.of(budget).usedBytes();
+        }
+        assertTrue(usedBytes <= heapBytes / 100 * 90, 100 * usedBytes / heapBytes + " %");
     }
 
     @Test
@@ -95,7 +118,7 @@ class MemoryBudgetsTest {
     @Test
     void clientWithManyConnections_leavesCapacityForOtherClientsAndClasses() {
         for (int i = 0; i < 1000; i++) fill(connectionOf("a", false));
-        assertEquals(7_000_000 + 1_750_000, total.usedBytes(), 2000);
+        assertEquals(7_000_000 + 875_000, total.usedBytes(), 2000);
         assertFalse(connectionOf("a", false).hasRoom(1000));
         assertTrue(connectionOf("a", true).tryAcquire(32 << 10));
         assertTrue(connectionOf("b", false).tryAcquire(LARGEST_REQUEST_BYTES));
@@ -104,14 +127,14 @@ class MemoryBudgetsTest {
 
     @Test
     void clientHasUsedUpItsShare_itsModestConnectionIsServed() {
-        for (int i = 0; i < 30; i++) fill(connectionOf("a", false));
+        for (int i = 0; i < 20; i++) fill(connectionOf("a", false));
         assertTrue(connectionOf("a", false).tryAcquire(32 << 10));
     }
 
     @Test
     void anyNumberOfClients_staysWithinTheReservesAndReturnsEverything() {
         for (int i = 0; i < 1000; i++) fill(connectionOf(i, i % 2 == 0));
-        assertEquals(8_000_000 + 2_000_000 + 1_000_000, total.usedBytes(), 5000);
+        assertEquals(8_000_000 + 1_000_000 + 500_000, total.usedBytes(), 5000);
         connections.forEach(share -> share.release(share.usedBytes()));
         assertEquals(0, total.usedBytes());
         assertEquals(6_000_000, fill(connectionOf(999, false)), 1000);
