@@ -79,12 +79,11 @@ is_trained() {
 # ensure_trained DIST: creates the AOT cache of actd, once for each build and JDK. actd can run whatever the result.
 ensure_trained() (
     program=actd dist=$1
-    [ -z "${ACTD_NO_REBUILD-}" ] && [ -w "$home" ] && [ -w "$dist" ] && ! is_trained "$dist" || exit
+    # Other JVM options, such as an agent or another collector, may make the JVM ignore the cache.
+    [ -z "${ACTD_NO_REBUILD-}${ACTD_JAVA_OPTS-}" ] && [ -w "$home" ] && [ -w "$dist" ] && ! is_trained "$dist" || exit
     exec >&2 </dev/null
     lock_build && ! is_trained "$dist" || exit
     echo "actd: creating the AOT cache, with which this build starts faster; ACTD_NO_REBUILD=1 skips this"
-    # The options are meant for the member, and may name its ports and files.
-    unset ACTD_JAVA_OPTS
     start=$(date +%s)
     sh "$home/node/src/main/scripts/train.sh" "$dist" "$home/bin/actd" $$ 9>&- | while IFS= read -r step; do
         printf '%5d s  %s\n' $(($(date +%s) - start)) "$step"
