@@ -71,9 +71,9 @@ ensure_built() (
     fi
 )
 
-# Whether a training run of full length has ended for the jars in directory $1.
+# Whether a training run has ended for the jars in directory $1. A shortened one counts only if the next would be shortened too.
 is_trained() {
-    [ ! -e "$1/aot-shortened" ] && aot_cache_is_valid "$1"
+    { [ ! -e "$1/aot-shortened" ] || [ "${ACTD_TRAINING_SECONDS-}" = 0 ]; } && aot_cache_is_valid "$1"
 }
 
 # ensure_trained DIST: creates the AOT cache of actd, once for each build and JDK. actd can run whatever the result.

@@ -71,8 +71,8 @@ class AotCacheTest {
     void shortenedTraining_isRepeatedUnlessRebuildsAreOff() throws Exception {
         createCheckout(0);
         assertEquals(
-                "train run run train run",
-                launches("(export ACTD_TRAINING_SECONDS=0; actd); (export ACTD_NO_REBUILD=1; actd); actd"));
+                "train run run run train run",
+                launches("(export ACTD_TRAINING_SECONDS=0; actd; actd); (export ACTD_NO_REBUILD=1; actd); actd"));
     }
 
     @Test
