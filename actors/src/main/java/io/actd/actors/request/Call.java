@@ -331,7 +331,9 @@ public final class Call implements Requester {
 
     @Override
     public long remainingNanos() {
-        return caller.deadlineNanos() == 0 ? Long.MAX_VALUE : caller.deadlineNanos() - nanoTime();
+        return caller.deadlineNanos() == 0
+                ? Long.MAX_VALUE
+                : caller.deadlineNanos() - state().clock().clientNanoTime();
     }
 
     /** The commands of a procedure are never abandoned, because they may undo its earlier ones. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param apiVersion {@code client-api-version}, one char for each byte; null if absent (spec MD-3)
  * @param traceParent the client's parent span in W3C Trace Context format; null if absent
  * @param requestId {@code actd-request-id}, not yet validated; null if absent
- * @param deadlineNanos the deadline on the member's monotonic clock; 0 if there is none
+ * @param deadlineNanos the deadline in {@code Clock.clientNanoTime}; 0 if there is none
  * @param putMetadata asks for a TTL or a sequential key
  */
 public record Caller(

@@ -10,6 +10,11 @@ public interface Clock {
     /** Returns monotonic nanoseconds since an arbitrary origin. Leases and elections depend only on this time. */
     long nanoTime();
 
+    /** Returns the time in which transports state the deadlines of calls. A test that advances a member's time does not advance its clients'. */
+    default long clientNanoTime() {
+        return nanoTime();
+    }
+
     /** Returns milliseconds since the epoch. Used for ids, log lines and the times of commands, never for timeouts. */
     long epochMillis();
 

@@ -20,6 +20,11 @@ final class AdvancingClock implements Clock {
     }
 
     @Override
+    public long clientNanoTime() {
+        return system.nanoTime();
+    }
+
+    @Override
     public long epochMillis() {
         return system.epochMillis();
     }

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Reports what is stored under a prefix.
  *
- * @param deadlineNanos the scan stops at this time of the member's clock; 0 for never
+ * @param deadlineNanos the scan stops at this {@code Clock.clientNanoTime}; 0 for never
  */
 public record Usage(UsageRequest request, long deadlineNanos) implements Query {
     private static final int MAX_DELIMITER_BYTES = 16;
@@ -56,7 +56,7 @@ public record Usage(UsageRequest request, long deadlineNanos) implements Query {
     @Override
     public Result read(State state, Permissions caller) {
         var header = state.header();
-        BooleanSupplier expired = () -> deadlineNanos != 0 && state.clock().nanoTime() - deadlineNanos > 0;
+        BooleanSupplier expired = () -> deadlineNanos != 0 && state.clock().clientNanoTime() - deadlineNanos > 0;
         return Result.of(state.store().usage(request, expired).setHeader(header));
     }
 }
