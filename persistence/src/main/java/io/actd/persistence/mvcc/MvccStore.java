@@ -154,6 +154,11 @@ public final class MvccStore {
         return keyCount;
     }
 
+    /** Returns the number of revisions and tombstones that no compaction has deleted. */
+    public long recordCount() {
+        return recordStats.added() - recordStats.removed();
+    }
+
     /** Estimates the heap used by the key index in bytes, including the capacity to delete every key. */
     public long indexBytes() {
         return index.heapBytes();

@@ -48,7 +48,7 @@ final class TxnWork {
     void requireBounded() {
         if (compared.size() + deletes.size() <= 1) return;
         var store = state.store();
-        long left = ALLOWED_BYTES + 2 * (store.sizeInUseBytes() + store.keyCount() * MvccStore.MIN_KEY_COST_BYTES);
+        long left = ALLOWED_BYTES + 2 * (store.sizeInUseBytes() + store.recordCount() * MvccStore.MIN_KEY_COST_BYTES);
         Iterable<Long> costs = Iterables.concat(
                 Lists.transform(compared, read -> store.readCost(read.range(), read.revision(), 0, Long.MAX_VALUE)
                         .bytes()),
