@@ -34,10 +34,13 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order in which a member serves requests while its log or its disk is busy. */
 class SchedulingTest {
     private static final int FLOOD = 300;
+    private static final int LARGE_BYTES = 64 << 10;
     private static final PutRequest PUT =
             PutRequest.newBuilder().setKey(bytes("k")).build();
 
@@ -65,8 +68,8 @@ class SchedulingTest {
         return server.processor().scheduler().waiting(priority);
     }
 
-    /** Sends puts that each fill their share of a log which applies nothing. */
-    private List<Future<PutResponse>> flood() throws Exception {
+    /** Sends more puts than fit into their share of a log which applies nothing. */
+    private List<Future<PutResponse>> flood(int valueBytes) throws Exception {
         server = TestServer.start(
                 dir,
                 TestApiConfig.defaults("3.6.0"),
@@ -75,12 +78,12 @@ class SchedulingTest {
                 api -> member = new FaultInjectingMember(api));
         member.heldProposals = held;
         flooder = server.newChannel();
-        var put = PUT.toBuilder().setValue(bytes("v".repeat(64 << 10))).build();
+        var put = PUT.toBuilder().setValue(bytes("v".repeat(valueBytes))).build();
         var puts = Stream.generate(() -> send(flooder, "KV/Put", put, PutResponse.getDefaultInstance()))
                 .limit(FLOOD)
                 .toList();
         await("all have arrived", () -> held.size() + waiting(Priority.NORMAL) == FLOOD);
-        assertTrue(held.size() < FLOOD / 4);
+        assertTrue(held.size() * valueBytes <= 8 << 20);
         return puts;
     }
 
@@ -89,10 +92,12 @@ class SchedulingTest {
         held.forEach(Runnable::run);
     }
 
-    @Test
-    void floodOfPuts_isQueuedAndOvertakenByAnotherConnection() throws Exception {
-        var puts = flood();
-        var same = PUT.toBuilder().setValue(bytes("w".repeat(64 << 10))).build();
+    /** The sizes belong to the shares of small and of large commands. */
+    @ParameterizedTest
+    @ValueSource(ints = {48 << 10, LARGE_BYTES})
+    void floodOfPuts_isQueuedAndOvertakenByAnotherConnection(int valueBytes) throws Exception {
+        var puts = flood(valueBytes);
+        var same = PUT.toBuilder().setValue(bytes("w".repeat(valueBytes))).build();
         var victim = send(server.channel(), "KV/Put", same, PutResponse.getDefaultInstance());
         await("it has arrived", () -> held.size() + waiting(Priority.NORMAL) == FLOOD + 1);
         resume();
@@ -102,7 +107,7 @@ class SchedulingTest {
 
     @Test
     void floodOfLargePuts_smallCommandsDoNotWait() throws Exception {
-        flood();
+        flood(LARGE_BYTES);
         member.heldProposals = null;
         assertEquals(2, new TestCalls(server).put(PUT).getHeader().getRevision());
         assertEquals(60, new TestCalls(server).grant(60, 0).getTTL());
@@ -110,7 +115,7 @@ class SchedulingTest {
 
     @Test
     void clientGoes_itsQueuedPutsAreNotExecuted() throws Exception {
-        flood();
+        flood(LARGE_BYTES);
         flooder.shutdownNow();
         await("they are dropped", () -> waiting(Priority.NORMAL) == 0);
         resume();

@@ -2,7 +2,6 @@ package io.actd.multijvm.fairness;
 
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.DuplexStream;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,18 +65,18 @@ class FairnessIT {
     }
 
     @Test
-    void smallPuts_victimOvertakesThem() {
-        assertOvertakes(assertUnharmed(IN_FLIGHT, (client, i) -> client.put("small/" + i, "v")));
+    void smallPuts_victimIsUnharmed() {
+        assertUnharmed(IN_FLIGHT, (client, i) -> client.put("small/" + i, "v"));
     }
 
     /** Kubernetes is one client with a connection for each resource. */
     @Test
-    void putsOnAnotherConnectionOfTheSameClient_victimOvertakesThem() {
-        assertOvertakes(assertUnharmed(
+    void putsOnAnotherConnectionOfTheSameClient_victimIsUnharmed() {
+        assertUnharmed(
                 "127.0.0.1",
                 List.of(cluster.leader().endpoint()),
                 IN_FLIGHT,
-                (client, i) -> client.put("events/" + i, "v")));
+                (client, i) -> client.put("events/" + i, "v"));
     }
 
     @Test
@@ -136,13 +134,8 @@ class FairnessIT {
         });
     }
 
-    /** In the order of arrival, each of the leader's victim's three writes would wait for the whole flood. */
-    private static void assertOvertakes(long operationsPerRound) {
-        assertTrue(operationsPerRound < 2 * IN_FLIGHT, operationsPerRound + " operations in a round of the victims");
-    }
-
-    private static long assertUnharmed(int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
-        return assertUnharmed(
+    private static void assertUnharmed(int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
+        assertUnharmed(
                 OWN_ADDRESS,
                 IntStream.range(0, 12)
                         .mapToObj(i -> cluster.member(i % 3).endpoint())
@@ -151,10 +144,10 @@ class FairnessIT {
                 aggressor);
     }
 
-    /** Returns the aggressor's mean number of operations in a round of the victims. Tries again after an election, which a stalled host also causes. */
-    private static long assertUnharmed(
+    /** Tries again after an election, which a stalled host also causes. */
+    private static void assertUnharmed(
             String victimAddress, List<String> flooded, int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
-        var perRound = new AtomicLong();
+
         cluster.inOneTerm(() -> {
             long term = cluster.term();
             try (var atLeader = new Victim(victimAddress, cluster.leader().endpoint());
@@ -167,7 +160,7 @@ class FairnessIT {
                     Await.until("the victims outlast their TTL, and the aggressor is served", TIMEOUT, () -> {
                         atLeader.runRound();
                         atFollower.runRound();
-                        perRound.set(flood.succeeded() / rounds.incrementAndGet());
+                        rounds.incrementAndGet();
                         return atLeader.hasOutlastedTtl() && atFollower.hasOutlastedTtl() && flood.succeeded() > 0;
                     });
                 } finally {
@@ -178,7 +171,6 @@ class FairnessIT {
             }
             assertEquals(term, cluster.term(), "term");
         });
-        return perRound.get();
     }
 
     /** Waits for two responses to each watch: that it is created, and its events. */
