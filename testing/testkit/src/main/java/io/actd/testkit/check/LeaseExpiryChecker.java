@@ -61,8 +61,8 @@ public final class LeaseExpiryChecker {
 
     private void check(LeaseHistory lease) {
         long goneNanos = revocations.goneNanos(lease);
-        if (goneNanos == LeaseHistory.NEVER && !revocations.hadKey(lease))
-            return; // without a key, its expiry is invisible
+        // Without a key, its expiry is invisible: "not found" only tells when its client asked.
+        if (!revocations.hadKey(lease)) return;
         if (goneNanos != LeaseHistory.NEVER) lifetimes.add(new LeaderTerms.Lifetime(lease.grantedNanos(), goneNanos));
         long end = Math.min(goneNanos, endNanos);
         long deadline = terms.deadline(lease.dueNanos(), lease.ttlNanos() + electionNanos, graceNanos);

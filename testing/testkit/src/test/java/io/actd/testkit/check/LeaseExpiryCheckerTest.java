@@ -87,6 +87,7 @@ class LeaseExpiryCheckerTest {
 
     @Test
     void leaseWhoseKeyWasNeverPut_isNotLate() {
+        assertEquals(0, late(List.of(), DUE + 60, NEVER, writes(END, 0, 0)));
         assertEquals(0, late(List.of(), NEVER, NEVER, writes(END, 0, 0)));
     }
 
