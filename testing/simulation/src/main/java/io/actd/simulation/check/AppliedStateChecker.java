@@ -5,6 +5,7 @@ import io.actd.persistence.mvcc.HistoryReader.Span;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.state.StateMachine;
 import io.actd.simulation.cluster.Host;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,12 @@ public final class AppliedStateChecker {
         checkState(host.name(), state.appliedIndex(), State.of(state));
         var store = state.store();
         long from = Math.max(store.compactedRevision(), before == null ? 0 : before.revision()) + 1;
-        checkChanges(host.name(), store, from);
+        try {
+            checkChanges(host.name(), store, from);
+        } catch (UncheckedIOException e) {
+            if (host.mayHaveFailedOnDisk(e.toString())) return; // the next step reads them again
+            throw e;
+        }
         last.put(host, new Progress(state, state.appliedIndex(), store.revision()));
     }
 

@@ -9,6 +9,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.environment.Environment;
@@ -22,9 +23,11 @@ import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
@@ -37,11 +40,6 @@ final class MemberInstance {
 
     /** Small, so that the workload's records fill several files. */
     private static final BlobBackend.Sizes BLOBS = new BlobBackend.Sizes(24, 2048);
-
-    private static final StorageSettings STORAGE = new StorageSettings(
-            (directory, environment) -> SplitBackend.open(
-                    directory, path -> FileBackend.open(path, environment.disk()), environment, BLOBS),
-            WAL_SEGMENT_BYTES);
 
     /** Roughly what a typical entry counts against the memory budget. */
     private static final long ENTRY_BYTES = 150;
@@ -78,6 +76,14 @@ final class MemberInstance {
                     .withLimit(Budget.PROPOSALS, SMALL_PROPOSALS_BYTES);
         this.environment =
                 new Environment(host.clock().of(process), disk.of(process), random, new Failpoints(), memory);
+    }
+
+    private StorageSettings storage() {
+        Function<Path, Backend> databases = path -> FileBackend.open(path, environment.disk());
+        return new StorageSettings(
+                (directory, same) ->
+                        new SerializedBackend(SplitBackend.open(directory, databases, environment, BLOBS), process),
+                WAL_SEGMENT_BYTES);
     }
 
     VirtualProcess process() {
@@ -128,8 +134,8 @@ final class MemberInstance {
     /** Starts the member at an address that its peers do not know. The host is not notified of anything. */
     void startAsClone() {
         process.submit("start", () -> {
-            var dependencies =
-                    new MemberDependencies(environment, STORAGE, peers.network().sendOnly(process), MemberMetrics.NONE);
+            var dependencies = new MemberDependencies(
+                    environment, storage(), peers.network().sendOnly(process), MemberMetrics.NONE);
             SimulatedSystem.create(
                     process, Member.create(configFromWal(), dependencies, api -> {}, ready), ObservedJournal.NO_OP);
         });
@@ -180,7 +186,7 @@ final class MemberInstance {
         var walListener = host.onMemberStart(config);
         if (host.mayHaveBeenReplaced()) pollForReplacement();
         var dependencies =
-                new MemberDependencies(environment, STORAGE, peers.network().of(process), MemberMetrics.NONE);
+                new MemberDependencies(environment, storage(), peers.network().of(process), MemberMetrics.NONE);
         var guardian = Member.create(config, dependencies, this::onOpened, ready);
         var system = SimulatedSystem.create(process, guardian, walListener);
         server = ready.thenCombine(

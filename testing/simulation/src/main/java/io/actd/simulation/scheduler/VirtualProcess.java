@@ -125,6 +125,22 @@ public final class VirtualProcess {
         return new Pool(pool);
     }
 
+    /** A lock between the tasks of this process. Acquiring it takes the virtual time until its last holder has released it. */
+    public final class Lock implements AutoCloseable {
+        private long releasedNanos;
+
+        /** Returns this lock, which {@link #close} releases. */
+        public Lock acquire() {
+            queue.spend(Math.max(0, releasedNanos - queue.now()));
+            return this;
+        }
+
+        @Override
+        public void close() {
+            releasedNanos = queue.now();
+        }
+    }
+
     private final class Pool extends AbstractExecutorService {
         private final String pool;
         private boolean shutDown;

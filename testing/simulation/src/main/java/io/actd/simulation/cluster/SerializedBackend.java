@@ -1,0 +1,77 @@
+package io.actd.simulation.cluster;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.protocol.lock.Lock;
+import io.actd.simulation.scheduler.VirtualProcess;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the changes of a store wait for each other in virtual time, as its locks do in real time. A task that waits for the disk runs ahead of
+ * all others. Without this class, a flush could write to a file that a defragmentation creates only later.
+ */
+final class SerializedBackend implements Backend {
+    private final Backend store;
+    private final VirtualProcess.Lock lock;
+
+    SerializedBackend(Backend store, VirtualProcess process) {
+        this.store = store;
+        this.lock = process.new Lock();
+    }
+
+    @Override
+    public byte @Nullable [] get(Bucket bucket, byte[] key) {
+        return store.get(bucket, key);
+    }
+
+    @Override
+    public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+        return store.scan(bucket, from, to);
+    }
+
+    @Override
+    public View view() {
+        return store.view();
+    }
+
+    @Override
+    public long sizeBytes() {
+        return store.sizeBytes();
+    }
+
+    @Override
+    public void write(WriteBatch batch, boolean sync) {
+        try (var held = lock.acquire()) {
+            store.write(batch, sync);
+        }
+    }
+
+    @Override
+    public boolean stage(WriteBatch records) {
+        try (var held = lock.acquire()) {
+            return store.stage(records);
+        }
+    }
+
+    @Override
+    public void reclaim(Bucket bucket, byte[] from, byte[] to) {
+        try (var held = lock.acquire()) {
+            store.reclaim(bucket, from, to);
+        }
+    }
+
+    @Override
+    public long collectBlobs(Runnable afterStep) {
+        try (var held = lock.acquire()) {
+            return store.collectBlobs(afterStep);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (var held = lock.acquire()) {
+            store.close();
+        }
+    }
+}
