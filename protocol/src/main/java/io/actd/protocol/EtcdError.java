@@ -136,6 +136,15 @@ public enum EtcdError {
     UNDO_CONFLICT(133, 10, "actd: the range has changed since the preview, so nothing was undone"),
     UNDO_TOO_LARGE(134, 9, "actd: the undo is too large"),
 
+    // managed membership, only in actd
+    MEMBERSHIP_NOT_MANAGED(139, 9, "actd: the membership is manual: start all members with --voters"),
+    MEMBERSHIP_MANAGED(
+            140, 9, "actd: the membership is managed: just start the new member, or run 'actdctl cluster pause' first"),
+    MEMBERSHIP_CHANGED(141, 10, "actd: the membership has changed meanwhile"),
+    NO_STANDBY(142, 9, "actd: no replica would be left to take the vote: start another member first"),
+    MEMBER_DRAINED(143, 9, "actd: a member of this name was drained"),
+    TOO_MANY_MEMBERS(144, 9, "actd: the cluster has the maximum number of members"),
+
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),
     WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream"),

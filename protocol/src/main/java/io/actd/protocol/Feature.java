@@ -26,7 +26,9 @@ public enum Feature {
     /** Quotas of roles, and limits on the history, leases and request IDs of tenants. The entry that grants a lease identifies its client. */
     TENANT_QUOTAS(10, "0.1.1"),
     /** Stores keep large values in blob files. */
-    BLOB_FILES(11, "0.1.1");
+    BLOB_FILES(11, "0.1.1"),
+    /** The leader can manage the membership, and demote voters. */
+    MANAGED_MEMBERSHIP(12, "0.1.1");
 
     private final int level;
     private final String since;

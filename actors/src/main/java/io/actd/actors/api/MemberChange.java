@@ -1,6 +1,7 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.state.cluster.ConfChanges;
+import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
 import java.util.List;
 
@@ -90,6 +91,39 @@ public sealed interface MemberChange {
         @Override
         public byte[] toEntryData(long requestId) {
             return ConfChanges.remove(requestId, memberId);
+        }
+    }
+
+    /**
+     * Adds a replica to a managed cluster. Any member may propose it.
+     *
+     * @param replica its name and peer URLs; its id is the id of its disk
+     * @param lostId the member that it replaces, whose disk was lost; 0 if none
+     */
+    record Join(Member replica, long lostId, long unixMillis) implements MemberChange {
+
+        @Override
+        public long memberId() {
+            return replica.getID();
+        }
+
+        @Override
+        public byte[] toEntryData(long requestId) {
+            return ConfChanges.join(requestId, replica, lostId, unixMillis);
+        }
+    }
+
+    /** A promotion, demotion or removal that this member has decided as the leader of {@code term}. No other leader appends it. */
+    record Managed(long term, ManagedChange change) implements MemberChange {
+
+        @Override
+        public long memberId() {
+            return change.getEvent().getMemberId();
+        }
+
+        @Override
+        public byte[] toEntryData(long requestId) {
+            return ConfChanges.managed(requestId, change);
         }
     }
 }

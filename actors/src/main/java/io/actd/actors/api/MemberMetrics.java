@@ -1,6 +1,7 @@
 package io.actd.actors.api;
 
 import io.actd.persistence.wal.WalMetrics;
+import io.actd.protocol.extension.MembershipEvent;
 
 /** Receives a member's measurements; durations are in nanoseconds. Implementations must be thread-safe and cheap. */
 public interface MemberMetrics extends WalMetrics {
@@ -76,6 +77,9 @@ public interface MemberMetrics extends WalMetrics {
      * @param reason text of the error that the client received
      */
     default void learnerNotPromoted(String reason) {}
+
+    /** Records that this member has applied a change of managed membership. */
+    default void membershipChanged(MembershipEvent event) {}
 
     /** Returns the metrics for snapshot transfers between members. */
     default SnapshotMetrics snapshots() {

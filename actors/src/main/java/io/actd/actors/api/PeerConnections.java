@@ -22,6 +22,7 @@ public final class PeerConnections {
 
     private final ConcurrentHashMap<Long, Activity> byPeer = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ServerVersion> versions = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Long> heartbeatResponseNanos = new ConcurrentHashMap<>();
     private final Clock clock;
     private final long idleTimeoutNanos;
 
@@ -45,6 +46,17 @@ public final class PeerConnections {
         else byPeer.put(peer, new Activity(previous.firstNanos(), now, previous.disconnects()));
     }
 
+    /** Records that this peer has responded to a heartbeat, so that Raft messages pass in both directions. */
+    public void recordHeartbeatResponse(long peer) {
+        heartbeatResponseNanos.put(peer, clock.nanoTime());
+    }
+
+    /** Returns {@link Long#MAX_VALUE} if this peer has never responded to a heartbeat of this process. */
+    public long nanosSinceHeartbeatResponse(long peer) {
+        var last = heartbeatResponseNanos.get(peer);
+        return last == null ? Long.MAX_VALUE : clock.nanoTime() - last;
+    }
+
     /** Records that this peer announced its shutdown. It counts as disconnected until its next message. */
     public void recordShutdown(long peer) {
         versions.remove(peer); // it may return with another one
@@ -65,6 +77,7 @@ public final class PeerConnections {
     /** Stops tracking all peers that are not in this set. */
     public void retain(Set<Long> peers) {
         byPeer.keySet().retainAll(peers);
+        heartbeatResponseNanos.keySet().retainAll(peers);
     }
 
     /** Whether a message from this peer has arrived within the idle timeout and it has not shut down since. */

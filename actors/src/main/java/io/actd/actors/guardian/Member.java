@@ -53,6 +53,7 @@ public final class Member {
     /**
      * The first step of a graceful stop: a leader transfers its leadership, and the member keeps serving. {@code replyTo} is notified
      * within two election timeouts, whether or not the transfer has succeeded. Send it only to a member that is ready.
+     * In a managed cluster, the {@link VoteHandover} comes first.
      */
     public record PrepareStop(ActorRef<Done> replyTo) implements Command {}
 
@@ -78,6 +79,9 @@ public final class Member {
     private enum GracePeriodOver implements Command {
         INSTANCE
     }
+
+    /** The quorum no longer needs this member, or waiting for that is futile. */
+    record VoteHandoverEnded(PrepareStop prepare) implements Command {}
 
     /** The handover that was started for a {@link PrepareStop} has ended. */
     record StopPrepared(ActorRef<Done> replyTo) implements Command {}
@@ -193,6 +197,7 @@ public final class Member {
                 .onMessageEquals(Removed.INSTANCE, () -> onRemoved(actors, shutdown))
                 .onMessageEquals(GracePeriodOver.INSTANCE, shutdown::stopActors)
                 .onMessage(PrepareStop.class, shutdown::onPrepareStop)
+                .onMessage(VoteHandoverEnded.class, ended -> shutdown.handOverLeadership(ended.prepare()))
                 .onMessage(StopPrepared.class, shutdown::onStopPrepared)
                 .onMessage(Stop.class, shutdown::onStop)
                 .onSignal(Terminated.class, shutdown::onChildTerminated)

@@ -11,6 +11,7 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
 import io.actd.actors.maintenance.SpaceMonitor;
+import io.actd.actors.managed.MembershipManager;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.membership.AttributePublisher;
@@ -19,6 +20,7 @@ import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.peer.Reachability;
 import io.actd.actors.recovery.MemberFiles;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.role.RaftNodeDependencies;
@@ -114,14 +116,20 @@ final class MemberActors {
                 RaftNode.create(raftNodeDependencies()),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
-        var statuses = new StatusExchange(facade, peers, context.getSystem());
+        var statuses = new StatusExchange(facade, config.reconfiguration(), peers, context.getSystem());
         facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses));
         this.corruptionChecker = context.spawn(
                 Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
                 "corruption-checker",
                 CorruptionChecker.dispatcher());
         routes.attach(new PeerMessageRouter.ActorRefs(
-                raftNode, forwarder, receiver, corruptionChecker, statuses, peerList::introduce));
+                raftNode,
+                forwarder,
+                receiver,
+                corruptionChecker,
+                statuses,
+                peerList::introduce,
+                startMembershipManager(raftNode)));
         var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk());
         context.spawn(
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
@@ -130,6 +138,18 @@ final class MemberActors {
         this.publisher = spawnRestarting(
                 AttributePublisher.create(facade, config, () -> guardian.tell(Member.Published.INSTANCE)), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
+    }
+
+    /** Starts the manager unless the membership is manual, and returns the receiver of Pekko Cluster's view. */
+    private Consumer<Reachability> startMembershipManager(ActorRef<RaftNode.Command> raftNode) {
+        if (config.reconfiguration().managed() == null
+                && !files.state().members().managed().isEnabled()) return facade::publish;
+        var manager =
+                spawnRestarting(MembershipManager.create(facade, raftNode, config, dependencies), "membership-manager");
+        return reachability -> {
+            facade.publish(reachability);
+            manager.tell(MembershipManager.ReachabilityChanged.INSTANCE);
+        };
     }
 
     private WatchSettings watchSettings() {

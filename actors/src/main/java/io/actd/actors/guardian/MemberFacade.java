@@ -16,6 +16,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.membership.ReconfigurationChecks;
 import io.actd.actors.membership.StatusExchange;
+import io.actd.actors.peer.Reachability;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Clock;
@@ -88,6 +89,7 @@ final class MemberFacade implements MemberApi {
     private volatile @Nullable StateMachine state;
     private volatile @Nullable AppliedLog log;
     private volatile @Nullable ActorRefs actors;
+    private volatile Reachability reachability = Reachability.NONE;
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
@@ -125,6 +127,19 @@ final class MemberFacade implements MemberApi {
 
     void publish(RaftStatus now) {
         status = now;
+    }
+
+    void publish(Reachability now) {
+        reachability = now;
+    }
+
+    @Override
+    public Reachability reachability() {
+        return reachability;
+    }
+
+    void reportStopping() {
+        actors().statuses().reportStopping();
     }
 
     /** Fails all pending and future requests. */

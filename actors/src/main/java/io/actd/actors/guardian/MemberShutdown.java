@@ -1,5 +1,6 @@
 package io.actd.actors.guardian;
 
+import io.actd.actors.managed.VoteHandover;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberRemovedException;
@@ -79,6 +80,15 @@ final class MemberShutdown {
     }
 
     Behavior<Member.Command> onPrepareStop(Member.PrepareStop prepare) {
+        facade.reportStopping();
+        if (!facade.state().members().managed().isEnabled()) return handOverLeadership(prepare);
+        context.watchWith(
+                context.spawnAnonymous(VoteHandover.create(facade, electionTimeout)),
+                new Member.VoteHandoverEnded(prepare));
+        return Behaviors.same();
+    }
+
+    Behavior<Member.Command> handOverLeadership(Member.PrepareStop prepare) {
         var ended = new Member.StopPrepared(prepare.replyTo());
         boolean started = startHandover(ended);
         prepared = true;

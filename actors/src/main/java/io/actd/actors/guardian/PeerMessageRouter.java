@@ -7,6 +7,7 @@ import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.Reachability;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.raft.Message;
@@ -25,6 +26,7 @@ final class PeerMessageRouter implements PeerListener {
      * The destinations of peer messages.
      *
      * @param introductions receives the addresses that senders advertise; must not block
+     * @param reachability receives Pekko Cluster's view; must not block
      */
     record ActorRefs(
             ActorRef<RaftNode.Command> raftNode,
@@ -32,7 +34,8 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<SnapshotReceiver.Command> receiver,
             ActorRef<CorruptionChecker.Command> corruption,
             StatusExchange statuses,
-            Consumer<PeerAddress> introductions) {}
+            Consumer<PeerAddress> introductions,
+            Consumer<Reachability> reachability) {}
 
     private final PeerConnections connections;
 
@@ -92,5 +95,11 @@ final class PeerMessageRouter implements PeerListener {
         var to = actors;
         if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
             to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
+    }
+
+    @Override
+    public void onReachability(Reachability reachability) {
+        var to = actors;
+        if (to != null) to.reachability().accept(reachability);
     }
 }

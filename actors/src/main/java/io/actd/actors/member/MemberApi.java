@@ -1,13 +1,17 @@
 package io.actd.actors.member;
 
+import com.google.common.collect.ImmutableList;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.protocol.extension.MemberStatus;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +60,27 @@ public interface MemberApi extends ProposalApi, ReadApi {
     PeerConnections connections();
 
     /**
-     * Asks a member, which may be this one, for its version and applied index. The stage never fails. If the member is not
+     * Asks a member, which may be this one, for its status. The stage never fails. If the member is not
      * connected or does not respond within half a second, the result has only {@code reachable}. It never has {@code member}.
      */
     CompletionStage<MemberStatus> statusOf(long memberId);
+
+    /** Asks all members at once, so that their applied indexes can be compared. Like {@link #statusOf}, but each result has {@code member}. */
+    default CompletionStage<List<MemberStatus>> statuses() {
+        CompletionStage<ImmutableList.Builder<MemberStatus>> all =
+                CompletableFuture.completedStage(ImmutableList.builder());
+        for (var each : state().members().all())
+            all = all.thenCombine(
+                    statusOf(each.getID()),
+                    (list, status) ->
+                            list.add(status.toBuilder().setMember(each).build()));
+        return all.thenApply(ImmutableList.Builder::build);
+    }
+
+    /** Returns Pekko Cluster's current view of the peers. */
+    default Reachability reachability() {
+        return Reachability.NONE;
+    }
 
     /** Returns the hub, which expects a {@link WatchHub.Open} for each new Watch RPC. */
     ActorRef<WatchHub.Command> watchHub();

@@ -1,10 +1,12 @@
 package io.actd.actors.membership;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.MemberStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -13,29 +15,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Asks peers for their version and applied index, and answers their requests. A periodic announcement would not do: on a busy
+ * Asks peers for their status, and answers their requests. A periodic announcement would not do: on a busy
  * cluster, its age would look like lag. Concurrent callers share one request to each peer. Thread-safe.
  */
 public final class StatusExchange {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final MemberApi member;
+    private final MemberConfig.Reconfiguration config;
     private final PeerTransport peers;
     private final ActorSystem<?> system;
     private final ConcurrentHashMap<Long, CompletableFuture<MemberStatus>> pending = new ConcurrentHashMap<>();
+    private volatile boolean stopping;
 
     /** Creates an exchange whose timeouts and callbacks run in {@code system}. */
-    public StatusExchange(MemberApi member, PeerTransport peers, ActorSystem<?> system) {
+    public StatusExchange(
+            MemberApi member, MemberConfig.Reconfiguration config, PeerTransport peers, ActorSystem<?> system) {
         this.member = member;
+        this.config = config;
         this.peers = peers;
         this.system = system;
     }
 
     /** See {@link MemberApi#statusOf}. */
     public CompletionStage<MemberStatus> statusOf(long id) {
-        if (id == member.memberId())
-            return CompletableFuture.completedStage(
-                    reported(ServerVersion.ACTD, member.state().appliedIndex()));
+        if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
         if (!member.connections().isConnected(id) || !member.state().members().allows(Feature.EXTENSIONS))
             return CompletableFuture.completedStage(unknown(id));
         var response = new CompletableFuture<MemberStatus>();
@@ -51,28 +55,48 @@ public final class StatusExchange {
 
     /** Sends this member's status to the requesting peer. */
     public void onRequest(PeerMessage.StatusRequest request) {
-        peers.send(new PeerMessage.StatusResponse(
-                member.memberId(),
-                request.from(),
-                ServerVersion.ACTD,
-                member.state().appliedIndex()));
+        peers.send(new PeerMessage.StatusResponse(member.memberId(), request.from(), ownStatus()));
     }
 
     /** Completes the pending request to that peer, if there is one. */
     public void onResponse(PeerMessage.StatusResponse response) {
         var waiting = pending.remove(response.from());
         // Not on this thread, which delivers the messages of Raft too.
-        if (waiting != null)
-            system.executionContext()
-                    .execute(() -> waiting.complete(reported(response.version(), response.appliedIndex())));
+        if (waiting != null) system.executionContext().execute(() -> waiting.complete(reported(response.status())));
     }
 
-    private static MemberStatus reported(String version, long appliedIndex) {
+    /** Returns whether the member has supplied this status itself. */
+    public static boolean hasResponded(MemberStatus status) {
+        return !status.getVersion().isEmpty();
+    }
+
+    /** Reports from now on that this member is shutting down. */
+    public void reportStopping() {
+        stopping = true;
+    }
+
+    private MemberStatus ownStatus() {
         return MemberStatus.newBuilder()
-                .setReachable(true)
-                .setVersion(version)
-                .setAppliedIndex(appliedIndex)
+                .setVersion(ServerVersion.ACTD)
+                .setAppliedIndex(member.state().appliedIndex())
+                .setZone(config.zone())
+                .setStopping(stopping)
+                .setProblem(problem())
+                .setManaged(config.managed() != null)
                 .build();
+    }
+
+    private String problem() {
+        if (member.state().isCorrupt()) return "its store is corrupt";
+        return member.state().alarms().active(AlarmType.NONE).stream()
+                .filter(alarm -> alarm.getMemberID() == member.memberId())
+                .map(alarm -> "alarm " + alarm.getAlarm())
+                .findFirst()
+                .orElse("");
+    }
+
+    private static MemberStatus reported(MemberStatus status) {
+        return status.toBuilder().setReachable(true).build();
     }
 
     private MemberStatus unknown(long id) {

@@ -11,6 +11,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
@@ -81,7 +82,13 @@ final class MessageCodec {
             }
             case PeerMessage.StatusRequest m -> out.setStatusRequest(EMPTY);
             case PeerMessage.StatusResponse m ->
-                out.getStatusResponseBuilder().setVersion(m.version()).setAppliedIndex(m.appliedIndex());
+                out.getStatusResponseBuilder()
+                        .setVersion(m.status().getVersion())
+                        .setAppliedIndex(m.status().getAppliedIndex())
+                        .setZone(m.status().getZone())
+                        .setStopping(m.status().getStopping())
+                        .setProblem(m.status().getProblem())
+                        .setManaged(m.status().getManaged());
             case PeerMessage.Leaving m -> out.setLeaving(EMPTY);
             case PeerMessage.HashRequest m ->
                 out.setHashRequest(PeerProto.HashRequest.newBuilder()
@@ -254,7 +261,14 @@ final class MessageCodec {
             case STATUS_REQUEST -> new PeerMessage.StatusRequest(from, to);
             case STATUS_RESPONSE -> {
                 var m = in.getStatusResponse();
-                yield new PeerMessage.StatusResponse(from, to, m.getVersion(), m.getAppliedIndex());
+                var status = MemberStatus.newBuilder()
+                        .setVersion(m.getVersion())
+                        .setAppliedIndex(m.getAppliedIndex())
+                        .setZone(m.getZone())
+                        .setStopping(m.getStopping())
+                        .setProblem(m.getProblem())
+                        .setManaged(m.getManaged());
+                yield new PeerMessage.StatusResponse(from, to, status.build());
             }
             case LEAVING -> new PeerMessage.Leaving(from, to);
             case HASH_REQUEST -> {

@@ -18,4 +18,7 @@ public interface PeerListener {
      * Called for a message that never left the process. Messages that were in a socket when it broke are not reported.
      */
     default void onUnsent(PeerMessage message) {}
+
+    /** Called when Pekko Cluster's view of the peers has changed. */
+    default void onReachability(Reachability reachability) {}
 }

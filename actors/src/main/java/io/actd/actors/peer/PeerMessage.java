@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.extension.MemberStatus;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
@@ -107,8 +108,8 @@ public sealed interface PeerMessage {
     /** Asks the receiver for a {@link StatusResponse}. */
     record StatusRequest(long from, long to) implements PeerMessage {}
 
-    /** The sender's release of actd, and the index of the last entry that it has applied. */
-    record StatusResponse(long from, long to, String version, long appliedIndex) implements PeerMessage {}
+    /** What the sender reports about itself: all fields of the status but {@code member} and {@code reachable}. */
+    record StatusResponse(long from, long to, MemberStatus status) implements PeerMessage {}
 
     /** The sender is shutting down gracefully. This is its last message. */
     record Leaving(long from, long to) implements PeerMessage {}

@@ -1,6 +1,7 @@
 package io.actd.actors.peer;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The peers as Pekko Cluster sees them: a hint for operators, health pages and metrics. It never affects a quorum.
@@ -22,12 +23,27 @@ public record Reachability(boolean joined, List<Peer> peers) {
      * @param address the address of its actor system
      * @param state Pekko's member status, or {@code Absent} if the Pekko cluster does not know it
      * @param reachable whether it is in the Pekko cluster and no node reports it as unreachable
+     * @param zone empty if it has none, or is absent
+     * @param outdated whether another node runs a newer release
      */
-    public record Peer(long memberId, String address, String state, boolean reachable) {}
+    public record Peer(long memberId, String address, String state, boolean reachable, String zone, boolean outdated) {}
 
     /** Returns whether that member is known and reachable. */
     public boolean isReachable(long memberId) {
-        for (var peer : peers) if (peer.memberId() == memberId) return peer.reachable();
-        return false;
+        return find(memberId).filter(Peer::reachable).isPresent();
+    }
+
+    /** Returns whether that member is known to run an older release than another one. */
+    public boolean isOutdated(long memberId) {
+        return find(memberId).filter(Peer::outdated).isPresent();
+    }
+
+    /** Returns the zone of that member; empty if it is unknown. */
+    public String zoneOf(long memberId) {
+        return find(memberId).map(Peer::zone).orElse("");
+    }
+
+    private Optional<Peer> find(long memberId) {
+        return peers.stream().filter(peer -> peer.memberId() == memberId).findAny();
     }
 }

@@ -231,11 +231,12 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                     && !member.status().equals(MemberStatus.down())
                     && !unreachable.contains(member.uniqueAddress());
             var state = member == null ? "Absent" : member.status().toString();
-            list.add(new Reachability.Peer(id, address.toString(), state, reachable));
+            list.add(new Reachability.Peer(id, address.toString(), state, reachable, "", false));
         }
         var before = reachability;
         reachability = new Reachability(seen.containsKey(self), list);
         onChange.accept(reachability);
+        if (!reachability.equals(before)) listener.onReachability(reachability);
         for (var peer : before.peers()) if (!peers.containsKey(peer.memberId())) metrics.peerRemoved(peer.memberId());
         for (var peer : list) if (peer.reachable() != before.isReachable(peer.memberId())) report(peer);
     }

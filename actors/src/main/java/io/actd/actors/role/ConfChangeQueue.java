@@ -33,8 +33,11 @@ final class ConfChangeQueue {
     @Nullable
     ConfChangeProposal next(Raft raft) {
         var next = waiting.poll();
-        if (next == null || !(next.change() instanceof MemberChange.Promote promote)) return next;
-        var error = checkPromotion(raft, promote.memberId());
+        if (next == null) return null;
+        EtcdError error = null;
+        if (next.change() instanceof MemberChange.Promote promote) error = checkPromotion(raft, promote.memberId());
+        if (next.change() instanceof MemberChange.Managed managed
+                && (managed.term() != raft.currentTerm() || raft.leader() != self)) error = EtcdError.LEADER_CHANGED;
         if (error == null) return next;
         reject(next, error);
         return null;

@@ -1,5 +1,6 @@
 package io.actd.actors.role;
 
+import com.google.common.collect.Sets;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.lease.Lessor;
@@ -141,8 +142,9 @@ final class RaftDriver {
     }
 
     private Set<Long> replicasOf(long index) {
-        return raft().membership().voters().stream()
-                .filter(voter -> raft().matchIndex(voter).orElse(-1) >= index)
+        var membership = raft().membership();
+        return Sets.union(membership.voters(), membership.learners()).stream()
+                .filter(member -> raft().matchIndex(member).orElse(-1) >= index)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -158,8 +160,10 @@ final class RaftDriver {
     // ---- peer messages
 
     private void onReceive(Message message) {
-        if (message instanceof Message.HeartbeatResponse response)
+        if (message instanceof Message.HeartbeatResponse response) {
             effects.heartbeats().onResponse(response);
+            dependencies.connections().recordHeartbeatResponse(response.from());
+        }
         if (message instanceof Message.TimeoutNow) batcher().onLeadershipTransfer(message.term() + 1);
         if (message instanceof Message.RequestVote vote && vote.leadershipTransfer())
             batcher().onLeadershipTransfer(vote.term());

@@ -83,7 +83,7 @@ public final class RaftNode extends RoleBehavior {
     public record TransferLeadership(long to, long requestId) implements Shared {}
 
     /**
-     * Asks which voters are known to have the log up to {@code index}. Only a leader knows any.
+     * Asks which members are known to have the log up to {@code index}. Only a leader knows any.
      *
      * @param reply called on the node's thread; must not block
      */

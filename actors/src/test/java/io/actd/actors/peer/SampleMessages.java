@@ -8,6 +8,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.extension.MemberStatus;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import io.actd.raft.Membership;
@@ -62,7 +63,17 @@ final class SampleMessages {
                 new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer"),
                 new PeerMessage.Leaving(1, 2),
                 new PeerMessage.StatusRequest(1, 2),
-                new PeerMessage.StatusResponse(1, 2, "1.2.3", 9),
+                new PeerMessage.StatusResponse(
+                        1,
+                        2,
+                        MemberStatus.newBuilder()
+                                .setVersion("1.2.3")
+                                .setAppliedIndex(9)
+                                .setZone("a")
+                                .setStopping(true)
+                                .setProblem("p")
+                                .setManaged(true)
+                                .build()),
                 new PeerMessage.ProposalsRejected(1, 2, 7, List.of(5L, -6L)),
                 new PeerMessage.HashRequest(1, 2, 100, -1, true),
                 new PeerMessage.HashResponse(1, 2, 100, 90, true, -7),

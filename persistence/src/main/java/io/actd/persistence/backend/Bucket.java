@@ -19,6 +19,8 @@ public enum Bucket {
     CLUSTER(5, "cluster", Content.METADATA, null),
     KEY(6, "key", Content.DATA, null),
     LEASE(7, "lease", Content.DATA, null),
+    MANAGED_MEMBERSHIP(
+            14, "managed_membership", Content.MEMBERSHIP, "managed membership: members are added and removed by hand"),
     MEMBERS(8, "members", Content.MEMBERSHIP, null),
     MEMBERS_REMOVED(9, "members_removed", Content.MEMBERSHIP, null),
     META(10, "meta", Content.METADATA, null),

@@ -12,6 +12,7 @@ import io.actd.persistence.state.auth.RoleCommands;
 import io.actd.persistence.state.auth.TokenAdd;
 import io.actd.persistence.state.auth.UserCommands;
 import io.actd.persistence.state.cluster.ClusterCommands;
+import io.actd.persistence.state.cluster.ManagedCommands;
 import io.actd.persistence.state.history.Compact;
 import io.actd.persistence.state.history.Undo;
 import io.actd.persistence.state.kv.DeleteRange;
@@ -55,6 +56,9 @@ public final class Commands {
             case COMPACTION -> new Compact(entry.getCompaction());
             case UNDO -> new Undo(entry.getUndo());
             case QUOTA_SET -> new QuotaSet(entry.getQuotaSet());
+            case MEMBERSHIP_SET -> new ManagedCommands.Configure(entry.getMembershipSet(), entry.getUnixMillis());
+            case MEMBER_DRAIN -> new ManagedCommands.Drain(entry.getMemberDrain(), entry.getUnixMillis());
+            case MANAGED_UPDATE -> new ManagedCommands.Update(entry.getManagedUpdate(), entry.getUnixMillis());
             case LEASE_GRANT ->
                 new LeaseGrant(entry.getLeaseGrant(), entry.getHeader().getID());
             case LEASE_REVOKE -> new LeaseRevoke(entry.getLeaseRevoke(), entry.getLeaseGrantIdsList());

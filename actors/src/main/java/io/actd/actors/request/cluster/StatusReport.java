@@ -89,21 +89,19 @@ public interface StatusReport extends Procedure {
             return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
         }
 
-        /** All members are asked now, so that their applied indexes can be compared. */
         @Override
         public CompletionStage<ClusterStatusResponse> execute(Call call) {
-            var response = CompletableFuture.completedStage(ClusterStatusResponse.newBuilder());
-            for (var each : call.member().state().members().all()) {
-                response = response.thenCombine(
-                        call.member().statusOf(each.getID()),
-                        (report, status) -> report.addMembers(status.toBuilder().setMember(each)));
-            }
-            return response.thenApply(report -> withLocalState(report, call));
+            return call.member()
+                    .statuses()
+                    .thenApply(all ->
+                            withLocalState(ClusterStatusResponse.newBuilder().addAllMembers(all), call));
         }
 
         private static ClusterStatusResponse withLocalState(ClusterStatusResponse.Builder response, Call call) {
             var settings = call.processor().settings();
             var state = call.member().state();
+            if (state.members().managed().isEnabled())
+                response.setManaged(state.members().managed().get());
             var totals = call.processor().metrics().totals();
             return response.setHeader(call.state().header())
                     .setLeader(call.member().status().leader())

@@ -28,6 +28,7 @@ import io.actd.persistence.state.auth.AuthCommand;
 import io.actd.persistence.state.auth.AuthQuery;
 import io.actd.persistence.state.auth.RoleCommands;
 import io.actd.persistence.state.auth.UserCommands;
+import io.actd.persistence.state.cluster.ManagedCommands;
 import io.actd.persistence.state.cluster.MemberList;
 import io.actd.persistence.state.history.Changes;
 import io.actd.persistence.state.history.RevisionAt;
@@ -93,6 +94,8 @@ import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.LeaseListRequest;
+import io.actd.protocol.extension.MemberDrainRequest;
+import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.ReadLogRequest;
@@ -187,6 +190,11 @@ public final class RpcMethods {
                 "Usage",
                 UsageRequest.getDefaultInstance(),
                 (request, caller) -> new Usage(request, caller.deadlineNanos())));
+        add(
+                "MembershipSet",
+                MembershipSetRequest.getDefaultInstance(),
+                request -> new ManagedCommands.Configure(request, 0));
+        add("MemberDrain", MemberDrainRequest.getDefaultInstance(), request -> new ManagedCommands.Drain(request, 0));
         add("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new);
         add("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new);
         add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);

@@ -15,6 +15,7 @@ import io.actd.protocol.api.Member;
 import io.actd.raft.Membership;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class ClusterTable {
 
     private final BufferedBackend backend;
     private final ServerVersion serverVersion;
+    private final ManagedTable managed;
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
     /** Ascending by id, replaced as a whole. */
     private volatile List<Member> members = List.of();
@@ -53,6 +55,7 @@ public final class ClusterTable {
     private ClusterTable(BufferedBackend backend, ServerVersion serverVersion) {
         this.backend = backend;
         this.serverVersion = serverVersion;
+        this.managed = new ManagedTable(backend);
     }
 
     /**
@@ -85,6 +88,11 @@ public final class ClusterTable {
         return members;
     }
 
+    /** Returns the state of managed membership. */
+    public ManagedTable managed() {
+        return managed;
+    }
+
     /** Returns the member with this id, or null if there is none. */
     public @Nullable Member find(long memberId) {
         return Iterables.find(members, member -> member.getID() == memberId, null);
@@ -110,6 +118,25 @@ public final class ClusterTable {
     /** Returns whether this learner is promoted automatically as soon as it has caught up. */
     public boolean isAutoPromote(long memberId) {
         return registrationOf(memberId).autoPromote();
+    }
+
+    /**
+     * Checks that a replica may join this managed cluster.
+     *
+     * @param lostId the member that it replaces; 0 if none
+     * @throws RequestException if it was drained, if another member has its ID, name or peer URLs, or if the cluster is full
+     */
+    public void checkJoin(Member replica, long lostId) {
+        if (lostId != 0) require(lostId);
+        EtcdError.MEMBER_DRAINED.throwIf(managed.isDrained(replica.getName()));
+        EtcdError.MEMBER_EXISTS.throwIf(find(replica.getID()) != null);
+        var others = without(lostId);
+        for (var other : others) {
+            EtcdError.MEMBER_EXISTS.throwIf(other.getName().equals(replica.getName()));
+            EtcdError.PEER_URL_EXISTS.throwIf(
+                    !Collections.disjoint(other.getPeerURLsList(), replica.getPeerURLsList()));
+        }
+        EtcdError.TOO_MANY_MEMBERS.throwIf(others.size() >= ManagedTable.MAX_MEMBERS);
     }
 
     Member require(long memberId) {

@@ -4,10 +4,14 @@ import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.State;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.invariant.Invariant;
 import java.util.Collections;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates conf changes like commands (spec cluster.md). A rejected change has no effect, on any member.
@@ -22,17 +26,62 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         long id = change.getNodeId();
         EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(id)); // spec H-7, M-8
         var context = context(change);
-        var effect =
-                switch (change.getType()) {
-                    case AddNode -> context.promote() ? promote(cluster.require(id)) : add(context, false);
-                    case AddLearnerNode -> context.replaces() == 0 ? add(context, true) : replace(context);
-                    case UpdateNode ->
-                        context.disk() == 0
-                                ? update(cluster.require(id), context.member())
-                                : bind(cluster.require(id), context.disk());
-                    case RemoveNode -> remove(cluster.require(id));
-                };
-        return ClusterCommands.change(state, same -> effect.run());
+        var managed = context.managed();
+        var effect = managed == null ? manual(change.getType(), id, context) : managed(managed, context);
+        return ClusterCommands.change(state, same -> {
+            effect.run();
+            if (cluster.managed().isEnabled()) record(managed, cluster.wasRemoved(id) ? id : context.replaces());
+        });
+    }
+
+    /** @param managed null for a manual change, which ends a move */
+    private void record(@Nullable ManagedChange managed, long removedId) {
+        if (managed == null) {
+            cluster.managed().update(next -> next.removeZones(removedId).clearMovingFrom());
+            return;
+        }
+        cluster.managed().update(managed.getEvent().toBuilder(), next -> {
+            next.removeZones(removedId);
+            if (managed.getEvent().getAction() != MembershipEvent.Action.JOIN)
+                next.setMovingFrom(managed.getMovingFrom());
+        });
+    }
+
+    private Runnable manual(ConfChange.Type type, long id, MemberJson.Context context) {
+        return switch (type) {
+            case AddNode -> context.promote() ? promote(cluster.require(id)) : add(context, false);
+            case AddLearnerNode -> context.replaces() == 0 ? add(context, true) : replace(context);
+            case UpdateNode ->
+                context.disk() == 0
+                        ? update(cluster.require(id), context.member())
+                        : bind(cluster.require(id), context.disk());
+            case RemoveNode -> remove(cluster.require(id));
+        };
+    }
+
+    private Runnable managed(ManagedChange change, MemberJson.Context context) {
+        EtcdError.MEMBERSHIP_NOT_MANAGED.throwIf(!cluster.managed().isEnabled());
+        var action = change.getEvent().getAction();
+        if (action == MembershipEvent.Action.JOIN)
+            return join(context.member().toBuilder().setIsLearner(true).build(), context.replaces());
+        EtcdError.MEMBERSHIP_CHANGED.throwIf(
+                change.getVersion() != cluster.managed().get().getVersion());
+        var member = cluster.require(context.member().getID());
+        return switch (action) {
+            case PROMOTE -> promote(member);
+            case DEMOTE ->
+                () -> cluster.put(member.toBuilder().setIsLearner(true).build());
+            case REMOVE -> remove(member);
+            default -> throw new RequestException(EtcdError.INVALID_REQUEST);
+        };
+    }
+
+    private Runnable join(Member replica, long lostId) {
+        cluster.checkJoin(replica, lostId);
+        var registration = new MemberRegistration(replica.getID(), false);
+        return lostId == 0
+                ? () -> cluster.put(replica, registration)
+                : () -> cluster.replace(lostId, replica, registration);
     }
 
     private Runnable add(MemberJson.Context context, boolean learner) {
@@ -41,7 +90,8 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         requireUnusedPeerUrls(member);
         boolean ofActd = cluster.allows(Feature.EXTENSIONS); // false for the initial members, and in etcd's logs
         int maxLearners = ofActd ? Math.max(1, context.maxLearners()) : localMaxLearners;
-        EtcdError.TOO_MANY_LEARNERS.throwIf(learner && cluster.regularLearnerCount() >= maxLearners); // spec M-5
+        EtcdError.TOO_MANY_LEARNERS.throwIf(
+                learner && !cluster.managed().isEnabled() && cluster.regularLearnerCount() >= maxLearners); // spec M-5
         return () -> cluster.put(member, ofActd ? MemberRegistration.AWAITING_DISK : MemberRegistration.DEFAULT);
     }
 

@@ -6,10 +6,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.protocol.api.DowngradeInfo;
+import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
 import io.actd.raft.Membership;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's JSON for members, conf change contexts, conf states and downgrades (spec FM-20, FM-68, FM-72, FM-73). Ids are
@@ -23,26 +26,37 @@ final class MemberJson {
      * @param maxLearners the learner limit from the proposing member's flags; 0 if unset
      * @param replaces the id of the member whose disk was lost and that this one replaces; 0 if none
      * @param disk the first disk of an added member; 0 if unset
+     * @param managed null unless the change is one of managed membership
      */
-    record Context(Member member, boolean promote, int maxLearners, long replaces, long disk) {
+    record Context(
+            Member member,
+            boolean promote,
+            int maxLearners,
+            long replaces,
+            long disk,
+            @Nullable ManagedChange managed) {
         static Context of(Member member) {
             return add(member, 0);
         }
 
         static Context add(Member member, int maxLearners) {
-            return new Context(member, false, maxLearners, 0, 0);
+            return new Context(member, false, maxLearners, 0, 0, null);
         }
 
         static Context promote(Member learner) {
-            return new Context(learner, true, 0, 0, 0);
+            return new Context(learner, true, 0, 0, 0, null);
         }
 
         static Context replace(Member replacement, long lostId) {
-            return new Context(replacement, false, 0, lostId, 0);
+            return new Context(replacement, false, 0, lostId, 0, null);
+        }
+
+        static Context managed(Member member, long lostId, ManagedChange change) {
+            return new Context(member, false, 0, lostId, 0, change);
         }
 
         static Context bind(Member member, long disk) {
-            return new Context(member, false, 0, 0, disk);
+            return new Context(member, false, 0, 0, disk, null);
         }
     }
 
@@ -56,6 +70,7 @@ final class MemberJson {
         if (context.maxLearners > 0) json.put("maxLearners", context.maxLearners);
         if (context.replaces != 0) json.put("replaces", unsigned(context.replaces));
         if (context.disk != 0) json.put("disk", unsigned(context.disk));
+        if (context.managed != null) json.put("managed", context.managed.toByteArray());
         return encode(json);
     }
 
@@ -66,7 +81,16 @@ final class MemberJson {
                 json.path("isPromote").asBoolean(),
                 json.path("maxLearners").asInt(),
                 id(json, "replaces"),
-                id(json, "disk"));
+                id(json, "disk"),
+                json.has("managed") ? managedChange(json.get("managed")) : null);
+    }
+
+    private static ManagedChange managedChange(JsonNode base64) {
+        try {
+            return ManagedChange.parseFrom(base64.binaryValue());
+        } catch (IOException e) {
+            throw new IllegalArgumentException("not a managed change", e);
+        }
     }
 
     static byte[] member(Member member, MemberRegistration registration) {

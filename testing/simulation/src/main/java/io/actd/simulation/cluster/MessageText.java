@@ -19,7 +19,8 @@ final class MessageText {
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Leaving leaving -> 106;
                     case PeerMessage.StatusRequest request -> 110;
-                    case PeerMessage.StatusResponse response -> mix(111, response.appliedIndex(), 0);
+                    case PeerMessage.StatusResponse response ->
+                        mix(111, response.status().getAppliedIndex(), 0);
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
                     case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
                     case PeerMessage.ProposalsRejected rejected ->

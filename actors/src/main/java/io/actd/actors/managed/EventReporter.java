@@ -1,0 +1,38 @@
+package io.actd.actors.managed;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.protocol.extension.ManagedMembership;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs and counts each membership event that this member applies, except those from before its start. Not thread-safe. */
+final class EventReporter {
+    private static final Logger log = LoggerFactory.getLogger(EventReporter.class);
+
+    private final MemberMetrics metrics;
+    private final long startMillis;
+    private long reportedVersion;
+
+    EventReporter(MemberMetrics metrics, long startMillis) {
+        this.metrics = metrics;
+        this.startMillis = startMillis;
+    }
+
+    void report(ManagedMembership managed) {
+        if (reportedVersion > 0 && !managed.hasSettings())
+            log.info("the membership is manual again, because no member was started with --voters");
+        for (var event : managed.getEventsList()) {
+            if (event.getVersion() <= reportedVersion || event.getUnixMillis() < startMillis) continue;
+            metrics.membershipChanged(event);
+            log.atInfo()
+                    .addKeyValue("action", event.getAction().name().toLowerCase(Locale.ROOT))
+                    .addKeyValue("member-id", MemberIds.hex(event.getMemberId()))
+                    .addKeyValue("member-name", event.getName())
+                    .addKeyValue("reason", event.getReason())
+                    .log("managed membership changed");
+        }
+        reportedVersion = managed.getVersion();
+    }
+}

@@ -1,0 +1,227 @@
+package io.actd.actors.managed;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.membership.StatusExchange;
+import io.actd.actors.role.RaftNode;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.cluster.ManagedCommands;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.ManagedChange;
+import io.actd.protocol.api.ManagedUpdate;
+import io.actd.protocol.extension.ManagedMembership;
+import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.extension.MembershipEvent;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supervises the other members while this one leads. In each round it asks them for their status, and carries out one decision of the
+ * {@link MembershipPolicy}. On every member, it logs and counts the changes as they are applied.
+ *
+ * <p>Senders: its timer, and Pekko Cluster's events. Limits: one round at a time. On failure: restarted, which restarts the grace periods.
+ */
+public final class MembershipManager extends AbstractMatchingBehavior<MembershipManager.Command> {
+    /** Messages to this actor. */
+    public sealed interface Command {}
+
+    /** Pekko Cluster has found or lost a process. */
+    public enum ReachabilityChanged implements Command {
+        INSTANCE
+    }
+
+    private enum Tick implements Command {
+        INSTANCE
+    }
+
+    /** The applied state before the members were asked, and their responses; see {@link MemberTracker#observe}. */
+    private record Polled(
+            MemberTracker tracker,
+            ManagedMembership managed,
+            List<MemberStatus> statuses,
+            long index,
+            Set<Long> replicated)
+            implements Command {}
+
+    private record Completed(MemberTracker tracker, MembershipEvent event, Outcome outcome) implements Command {}
+
+    static final int ROUNDS_PER_ELECTION_TIMEOUT = 4;
+
+    private final ActorRef<Command> self;
+    private final MemberApi member;
+    private final ActorRef<RaftNode.Command> raftNode;
+    private final MemberConfig config;
+    private final Clock clock;
+    private final EventReporter reporter;
+
+    /** Null unless this member leads. */
+    private @Nullable MemberTracker tracker;
+
+    private boolean inRound;
+
+    private MembershipManager(
+            ActorContext<Command> context,
+            MemberApi member,
+            ActorRef<RaftNode.Command> raftNode,
+            MemberConfig config,
+            MemberDependencies dependencies) {
+        super(context);
+        context.setLoggerName(MembershipManager.class); // otherwise the logger is named after the timer scheduler
+        this.self = context.getSelf();
+        this.member = member;
+        this.raftNode = raftNode;
+        this.config = config;
+        this.clock = dependencies.environment().clock();
+        this.reporter = new EventReporter(dependencies.metrics(), clock.epochMillis());
+    }
+
+    /** Creates the behavior. */
+    public static Behavior<Command> create(
+            MemberApi member,
+            ActorRef<RaftNode.Command> raftNode,
+            MemberConfig config,
+            MemberDependencies dependencies) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            timers.startTimerWithFixedDelay(
+                    Tick.INSTANCE, config.electionTimeout().dividedBy(ROUNDS_PER_ELECTION_TIMEOUT));
+            return new MembershipManager(context, member, raftNode, config, dependencies);
+        }));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Tick tick -> poll();
+            case ReachabilityChanged changed -> poll();
+            case Polled polled -> onPolled(polled);
+            case Completed completed -> onCompleted(completed);
+        }
+        return this;
+    }
+
+    private void poll() {
+        var cluster = member.state().members();
+        var managed =
+                cluster.managed().get(); // before the members, so that a concurrent change makes its version outdated
+        reporter.report(managed);
+        var status = member.status();
+        if (!status.isLeader() || !cluster.allows(Feature.MANAGED_MEMBERSHIP)) {
+            tracker = null;
+            return;
+        }
+        if (tracker == null || tracker.term != status.term())
+            tracker = new MemberTracker(status.term(), member, clock, config.electionTimeout());
+        else if (inRound) return;
+        inRound = true;
+        var current = tracker;
+        long index = current.sampleCommitIndex();
+        member.statuses()
+                .thenAccept(statuses -> raftNode.tell(new RaftNode.FindReplicas(
+                        index, replicated -> self.tell(new Polled(current, managed, statuses, index, replicated)))));
+    }
+
+    private void onPolled(Polled polled) {
+        var current = polled.tracker();
+        if (current != tracker) return;
+        var view = current.observe(polled.managed(), polled.statuses(), polled.index(), polled.replicated());
+        var update = modeUpdate(polled).or(() -> zoneUpdate(polled));
+        if (update.isPresent()) {
+            member.proposeInTerm(
+                    current.term,
+                    command(update.get()),
+                    outcome -> self.tell(new Completed(current, MembershipEvent.getDefaultInstance(), outcome)));
+            return;
+        }
+        inRound = false;
+        if (polled.managed().hasSettings() && current.hasHeardAll())
+            MembershipPolicy.decide(view).ifPresent(decision -> execute(decision, polled));
+    }
+
+    /** The membership becomes managed, or manual again, once the flags of all members say so. */
+    private Optional<ManagedUpdate.Builder> modeUpdate(Polled polled) {
+        boolean enabled = polled.managed().hasSettings();
+        if (!polled.statuses().stream()
+                .allMatch(status -> StatusExchange.hasResponded(status) && status.getManaged() != enabled))
+            return Optional.empty();
+        var settings = config.reconfiguration().managed();
+        return Optional.of(
+                settings == null
+                        ? ManagedUpdate.newBuilder().setDisable(true)
+                        : ManagedUpdate.newBuilder().setEnable(settings));
+    }
+
+    /** A member's own report takes precedence. Pekko Cluster supplies the zone of one that has never reported to a leader. */
+    private Optional<ManagedUpdate.Builder> zoneUpdate(Polled polled) {
+        if (!polled.managed().hasSettings()) return Optional.empty();
+        for (var status : polled.statuses()) {
+            long id = status.getMember().getID();
+            var recorded = polled.managed().getZonesOrDefault(id, "");
+            var otherwise = polled.managed().containsZones(id)
+                    ? recorded
+                    : member.reachability().zoneOf(id);
+            var zone = StatusExchange.hasResponded(status) ? status.getZone() : otherwise;
+            if (!zone.equals(recorded) && ManagedCommands.isZone(zone))
+                return Optional.of(ManagedUpdate.newBuilder().setMemberId(id).setZone(zone));
+        }
+        return Optional.empty();
+    }
+
+    private void execute(MembershipPolicy.Decision decision, Polled polled) {
+        inRound = true;
+        var event = MembershipEvent.newBuilder()
+                .setUnixMillis(clock.epochMillis())
+                .setAction(decision.action())
+                .setCause(decision.cause())
+                .setMemberId(decision.member().id())
+                .setName(decision.member().name())
+                .setReason(decision.reason())
+                .build();
+        ResponseCallback completed = outcome -> self.tell(new Completed(polled.tracker(), event, outcome));
+        if (decision.action() == MembershipEvent.Action.TRANSFER_LEADERSHIP) {
+            member.transferLeadership(event.getMemberId(), completed);
+            return;
+        }
+        var change = ManagedChange.newBuilder()
+                .setVersion(polled.managed().getVersion())
+                .setEvent(event)
+                .setMovingFrom(decision.movingFrom());
+        member.changeMembers(new MemberChange.Managed(polled.tracker().term, change.build()), completed);
+    }
+
+    private void onCompleted(Completed completed) {
+        if (completed.tracker() == tracker) inRound = false;
+        var event = completed.event();
+        boolean transfer = event.getAction() == MembershipEvent.Action.TRANSFER_LEADERSHIP;
+        if (completed.outcome() instanceof Outcome.Failure failure) {
+            if (transfer) completed.tracker().onTransferFailed();
+            getContext()
+                    .getLog()
+                    .atInfo()
+                    .addKeyValue("error", failure.error().text())
+                    .log("a membership change has failed; deciding again");
+        } else if (transfer) {
+            member.propose(command(ManagedUpdate.newBuilder().setEvent(event)), outcome -> {});
+        } else {
+            poll(); // the second step of a move follows at once
+        }
+    }
+
+    private CommandPayload command(ManagedUpdate.Builder update) {
+        return member.internalCommand(InternalRaftRequest.newBuilder()
+                .setUnixMillis(clock.epochMillis())
+                .setManagedUpdate(update));
+    }
+}
