@@ -2,6 +2,7 @@ package io.actd.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +25,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,6 +50,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members find each other by member ID and membership, in the address set-ups that etcd supports. */
 class PeerAddressesTest {
@@ -82,11 +89,39 @@ class PeerAddressesTest {
         start(0);
         add(1, url("https", 1), 0);
         put(1);
-        await(() -> {
-            try (var page = URI.create(management + "/cluster/members").toURL().openStream()) {
-                return new String(page.readAllBytes(), UTF_8).contains("\"node\":\"pekko://actd@127.0.0.1:" + ports[1]);
-            }
-        });
+        awaitInPekkoCluster(management, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    @Tag("slow")
+    void membersWithASecret_replicateAndGossip(String scheme) throws Exception {
+        var secret = Files.writeString(dir.resolve("secret"), "s".repeat(32) + "\n");
+        if (scheme.equals("https")) issueCertificates("127.0.0.1", "127.0.0.1");
+        for (int i = 0; i < 2; i++) flags(i).put("peer-secret-file", secret.toString());
+        var management = "http://127.0.0.1:" + Ports.free();
+        flags(0).put("listen-management-urls", management);
+        bootstrap(url(scheme, 0), url(scheme, 1));
+        put(1);
+        awaitInPekkoCluster(management, 1);
+        try (var artery = new Socket("127.0.0.1", ports[0])) {
+            artery.setSoTimeout((int) TIMEOUT.toMillis());
+            artery.getOutputStream().write("PEKK\1".getBytes(UTF_8));
+            assertDoesNotThrow(artery.getInputStream()::readAllBytes, "relayed without the secret");
+        }
+    }
+
+    private void awaitInPekkoCluster(String management, int member) throws Exception {
+        await(() -> get(management + "/cluster/members")
+                .body()
+                .contains("\"node\":\"pekko://actd@127.0.0.1:" + ports[member]));
+    }
+
+    private static HttpResponse<String> get(String url) throws Exception {
+        try (var client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return client.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
+        }
     }
 
     @Test

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** Opens connections to the {@link PeerPort}s of other processes. Resolves the host name again for each one. Thread-safe. */
-record Dialer(PeerIo io, TlsProvider tls) {
+record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
+    private static final String FRAMES = "frames";
 
     /**
      * Connects and performs the handshake. The connection is closed if the result fails or is cancelled.
@@ -42,6 +43,8 @@ record Dialer(PeerIo io, TlsProvider tls) {
                     var channel = connect(url);
                     result.whenComplete((done, error) -> {
                         if (error != null && channel.isOpen()) channel.close();
+                        if (error != null && SecretHandshake.MISMATCH.equals(error.getMessage()))
+                            log.warn("secret " + url, "failed to connect to " + url + ": " + error.getMessage());
                     });
                     if (result.isDone()) return;
                     onConnected.run();
@@ -77,7 +80,7 @@ record Dialer(PeerIo io, TlsProvider tls) {
         if (ssl != null) channel.pipeline().addLast(ssl);
         var decoder = new FrameDecoder();
         decoder.budget(new Semaphore(MAX_RESPONSE_BYTES));
-        channel.pipeline().addLast(decoder, new FrameEncoder(), handler);
+        channel.pipeline().addLast(FRAMES, decoder).addLast(new FrameEncoder(), handler);
         if (ssl != null) {
             var done = ssl.handshakeFuture();
             if (!done.await(PeerIo.HANDSHAKE_TIMEOUT.toMillis()) || !done.isSuccess()) {
@@ -86,8 +89,17 @@ record Dialer(PeerIo io, TlsProvider tls) {
             }
             tls.verifyServer(ssl.engine().getSession(), url.serverName());
         }
+        if (tls.secret() == PeerSecret.NONE) {
+            channel.write(Unpooled.copyInt(PeerPort.PREFACE));
+            send(channel, request, handler);
+        } else {
+            var authentication = SecretHandshake.client(tls.secret(), () -> send(channel, request, handler));
+            channel.pipeline().addBefore(FRAMES, null, authentication);
+        }
+    }
+
+    private static void send(Channel channel, HandshakeRequest request, ResponseHandler<?> handler) {
         handler.requested = true;
-        channel.write(Unpooled.copyInt(PeerPort.PREFACE));
         channel.writeAndFlush(request).addListener(written -> {
             if (!written.isSuccess()) handler.result.completeExceptionally(written.cause());
         });

@@ -42,6 +42,11 @@ public final class PeerConfig {
         return ConfigFactory.parseMap(addresses, "peer URLs").withFallback(defaults());
     }
 
+    /** Settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a TLS handshake. */
+    public static Config withSecret() {
+        return ConfigFactory.parseMap(Map.of(ARTERY + "transport", "tls-tcp"));
+    }
+
     /** Settings without Artery and Pekko Cluster. Raft needs neither. */
     public static Config withoutCluster() {
         var local = Map.ofEntries(

@@ -1,31 +1,35 @@
 package io.actd.actors.peer;
 
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts the connections of other members, and reads their handshake requests. Artery's connections go to the {@link ArteryRelay}.
@@ -33,7 +37,7 @@ import javax.net.ssl.SSLException;
  * <pre>
  *   Dialer                        PeerPort
  *     ◀──── TLS handshake ──────────▶     for https and unixs URLs
- *     ── "actd", HandshakeRequest ──▶
+ *     ── "actd", HandshakeRequest ──▶     with a secret, a SecretHandshake takes the place of "actd"
  *     ◀────────── HandshakeResponse ─
  *     ◀──── Envelope, … ────────────▶     if the request opened a channel
  * </pre>
@@ -77,7 +81,6 @@ final class PeerPort {
         var bound = new ServerBootstrap()
                 .group(io.eventLoop)
                 .channelFactory(() -> url.unix() ? new NioServerDomainSocketChannel() : new NioServerSocketChannel())
-                .childOption(ChannelOption.AUTO_READ, !url.tls())
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -101,6 +104,7 @@ final class PeerPort {
         if (channel.isOpen() && (error instanceof DecoderException || error instanceof SSLException)) {
             var remote = channel.remoteAddress();
             var subject = remote instanceof InetSocketAddress tcp ? tcp.getHostString() : "unix";
+            if (SecretHandshake.MISMATCH.equals(error.getMessage())) subject += " secret";
             log.warn(subject, "rejected connection on peer endpoint from " + remote + ": " + PeerIo.describe(error));
         }
         channel.close();
@@ -111,6 +115,9 @@ final class PeerPort {
         private final boolean secure;
         /** True while another thread works for this connection. */
         private boolean suspended;
+
+        /** Whether the TLS handshake proves the secret in place of a peer certificate. Only Artery may use such a connection. */
+        private boolean secretInTls;
 
         ProtocolDetector(boolean secure) {
             this.secure = secure;
@@ -130,13 +137,47 @@ final class PeerPort {
                             PeerIo.HANDSHAKE_TIMEOUT.toNanos(),
                             TimeUnit.NANOSECONDS);
             channel.closeFuture().addListener(closed -> timeout.cancel(false));
-            if (secure)
-                offload(channel, io.handshakes, () -> io.sslHandler(tls.server()), ssl -> startTls(channel, ssl));
+            if (secure || tls.secret().isRequired()) channel.pipeline().addFirst(new TlsSelector());
         }
 
-        private void startTls(Channel channel, SslHandler ssl) {
-            channel.pipeline().addFirst(ssl);
-            channel.config().setAutoRead(true);
+        /** Chooses the certificates by the server name, which is null if the first bytes are not a ClientHello with one. */
+        private final class TlsSelector extends AbstractSniHandler<Optional<SslHandler>> {
+            TlsSelector() {
+                super(FrameDecoder.SMALL_FRAME_BYTES, 0);
+            }
+
+            @Override
+            protected Future<Optional<SslHandler>> lookup(ChannelHandlerContext context, @Nullable String name) {
+                secretInTls = tls.secret().isRequired() && TlsProvider.ARTERY_SERVER_NAME.equals(name);
+                var selected = context.executor().<Optional<SslHandler>>newPromise();
+                if (!secure && !secretInTls) return selected.setSuccess(Optional.empty());
+                suspended = true;
+                var channel = context.channel();
+                channel.config().setAutoRead(false);
+                // Netty holds the ClientHello until the lookup completes.
+                channel.closeFuture().addListener(closed -> selected.trySuccess(Optional.empty()));
+                offload(
+                        channel,
+                        io.handshakes,
+                        secretInTls ? tls::arteryServer : tls::server,
+                        engine -> selected.trySuccess(Optional.of(io.sslHandler(engine))));
+                return selected;
+            }
+
+            @Override
+            protected void onLookupComplete(
+                    ChannelHandlerContext context, @Nullable String name, Future<Optional<SslHandler>> selected) {
+                if (!context.channel().isOpen()) return;
+                selected.getNow().ifPresent(ssl -> {
+                    context.pipeline().addAfter(context.name(), null, ssl);
+                    awaitTls(context.channel(), ssl);
+                });
+                context.pipeline().remove(this);
+                context.channel().config().setAutoRead(true);
+            }
+        }
+
+        private void awaitTls(Channel channel, SslHandler ssl) {
             ssl.handshakeFuture().addListener(done -> {
                 if (!done.isSuccess()) {
                     reject(channel, done.cause());
@@ -145,7 +186,7 @@ final class PeerPort {
                 var session = ssl.engine().getSession();
                 var remote = channel.remoteAddress();
                 Callable<Channel> verify = () -> {
-                    tls.verifyClient(session, remote);
+                    if (!secretInTls) tls.verifyClient(session, remote);
                     return channel;
                 };
                 offload(channel, io.blocking, verify, this::resume);
@@ -164,13 +205,17 @@ final class PeerPort {
                 throw new DecoderException("too much data");
             if (suspended || in.readableBytes() < ArteryRelay.PREFACE_BYTES) return;
             int preface = in.getInt(in.readerIndex());
-            if (preface == PREFACE) {
+            if (!secretInTls && (preface == PREFACE || preface == SecretHandshake.PREFACE)) {
                 in.skipBytes(Integer.BYTES);
+                boolean proves = preface == SecretHandshake.PREFACE;
+                if (proves) context.pipeline().addLast(SecretHandshake.server(tls.secret()));
+                var handler = new RequestHandler(proves || !tls.secret().isRequired());
                 context.pipeline()
-                        .addLast(new FrameDecoder(), new FrameEncoder(), new RequestHandler())
+                        .addLast(new FrameDecoder(), new FrameEncoder(), handler)
                         .remove(this);
             } else if (ArteryRelay.isPreface(preface)) {
                 suspended = true;
+                if (tls.secret().isRequired() && !secretInTls) throw new DecoderException(SecretHandshake.MISMATCH);
                 if (!relay.isReady()) {
                     context.close(); // the peer's Artery connects again
                     return;
@@ -210,16 +255,25 @@ final class PeerPort {
     }
 
     private final class RequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
+        private final boolean authenticated;
         private boolean received;
 
-        RequestHandler() {
+        RequestHandler(boolean authenticated) {
             super(ByteBuf.class);
+            this.authenticated = authenticated;
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
+            if (!context.channel().isOpen()) return; // a closing pipeline passes on bytes that no handler has checked
             if (received) throw new DecoderException("unexpected frame");
             received = true;
+            if (!authenticated) {
+                context.writeAndFlush(HandshakeResponse.newBuilder()
+                        .setError(SecretHandshake.MISMATCH)
+                        .build());
+                throw new DecoderException(SecretHandshake.MISMATCH);
+            }
             onRequest.accept(context.channel(), HandshakeRequest.parseFrom(frame.nioBuffer()));
             if (context.pipeline().get(PeerConnection.class) == null) return;
             pending.remove(context.channel());

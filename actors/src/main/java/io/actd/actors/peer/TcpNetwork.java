@@ -65,7 +65,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         this.onOtherIncarnation = onOtherIncarnation;
         this.log = new RateLimitedLogger(LoggerFactory.getLogger(TcpNetwork.class), environment.clock());
         this.processId = environment.random().nextLong();
-        this.dialer = new Dialer(io, tls);
+        this.dialer = new Dialer(io, tls, log);
     }
 
     /**

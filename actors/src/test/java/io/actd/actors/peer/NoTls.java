@@ -8,6 +8,16 @@ import javax.net.ssl.SSLSession;
 /** For members whose peer URLs are all {@code http}. The tests of peer TLS are in {@code node}. */
 public final class NoTls implements TlsProvider {
     @Override
+    public PeerSecret secret() {
+        return PeerSecret.NONE;
+    }
+
+    @Override
+    public SSLEngine arteryServer() throws SSLException {
+        return server();
+    }
+
+    @Override
     public SSLEngine server() throws SSLException {
         throw new SSLException("no TLS");
     }

@@ -96,6 +96,7 @@ public record NodeConfig(
             TlsSettings peers,
             int selfSignedYears,
             boolean skipPeerHostCheck,
+            Optional<Path> peerSecretFile,
             AuthSettings auth,
             Optional<AuditSettings> audit) {}
 

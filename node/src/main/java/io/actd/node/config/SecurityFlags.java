@@ -18,6 +18,7 @@ record SecurityFlags(FlagValues settings) {
                 flags.peers(),
                 Math.clamp(settings.number("self-signed-cert-validity"), 1, 1000),
                 settings.bool("peer-skip-client-san-verification"),
+                flags.path("peer-secret-file"),
                 AuthSettings.of(settings),
                 AuditSettings.from(settings));
     }

@@ -62,6 +62,8 @@ final class ClusterSystem implements PekkoCluster {
     private void create() {
         try {
             var peers = PeerConfig.of(PortCheck.freeOnLoopback(), urls, onlyTls);
+            if (factory.tls().secret().isRequired())
+                peers = PeerConfig.withSecret().withFallback(peers);
             started.complete(factory.create(Behaviors.empty(), THREADS.withFallback(peers)));
         } catch (Exception | LinkageError e) { // Pekko also throws checked exceptions that it does not declare
             log.atWarn()

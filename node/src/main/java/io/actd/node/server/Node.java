@@ -89,7 +89,9 @@ public final class Node {
         this.metrics = new NodeMetrics(config);
         shutdownThread.onClose(metrics::close);
         var tls = new PeerTls(
-                () -> security.peersOrOpen(config), () -> Security.memberHosts(config, opened.getNow(null)));
+                () -> security.peersOrOpen(config),
+                () -> Security.memberHosts(config, opened.getNow(null)),
+                security.peerSecret());
         var systems = new ActorSystemFactory(config, host, tls, this::isReady);
         this.cluster = new ClusterSystem(config, systems);
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);

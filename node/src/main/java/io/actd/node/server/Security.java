@@ -1,6 +1,8 @@
 package io.actd.node.server;
 
+import com.google.common.base.Utf8;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PeerSecret;
 import io.actd.actors.request.AuthConfig;
 import io.actd.actors.request.TokenProvider;
 import io.actd.node.config.AuthSettings;
@@ -14,7 +16,10 @@ import io.actd.node.tls.TlsSettings;
 import io.actd.node.tls.TokenKeys;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.api.Member;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +37,14 @@ import org.slf4j.LoggerFactory;
  * @param auth how clients authenticate
  * @param audit empty if auditing is disabled
  */
-record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthConfig auth, Optional<AuditFile> audit) {
+record Security(
+        Optional<TlsContext> clients,
+        Optional<TlsContext> peers,
+        PeerSecret peerSecret,
+        AuthConfig auth,
+        Optional<AuditFile> audit) {
     private static final Logger log = LoggerFactory.getLogger(Security.class);
+    private static final int MAX_SECRET_FILE_BYTES = 4096;
 
     /** Loads all files, or generates self-signed certificates in the data directory, which must exist (spec OP-116). */
     static Security open(NodeConfig config) throws StartupException, TlsException {
@@ -44,8 +55,38 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, AuthCo
         return new Security(
                 open(config, "client", config.security().clients(), clientUrls),
                 open(config, "peer", config.security().peers(), nodeUrls.peers()),
+                peerSecret(config),
                 auth(config.security().auth()),
                 audit(config));
+    }
+
+    /** With managed membership, whoever is admitted to the peer port can become a member. */
+    private static PeerSecret peerSecret(NodeConfig config) throws StartupException {
+        var file = config.security().peerSecretFile();
+        var secret = file.isPresent() ? readSecret(file.get()) : PeerSecret.NONE;
+        var tls = config.security().peers();
+        boolean certificates = !tls.selfSigned()
+                && tls.trust().trustedCa().isPresent()
+                && config.urls().peers().stream().allMatch(Url::secure);
+        if (config.member().reconfiguration().managed() != null && !secret.isRequired() && !certificates) {
+            throw new StartupException(
+                    "--voters requires peer authentication: set --peer-secret-file (without the line \"none\"),"
+                            + " or use only https peer URLs with --peer-cert-file and --peer-trusted-ca-file");
+        }
+        if (file.isPresent() && !secret.isRequired())
+            log.warn("--peer-secret-file has the line \"none\"; accepting peers without a secret");
+        return secret;
+    }
+
+    private static PeerSecret readSecret(Path file) throws StartupException {
+        try (var in = new FileInputStream(file.toFile())) {
+            var bytes = in.readNBytes(MAX_SECRET_FILE_BYTES);
+            if (in.read() >= 0) throw new IOException("longer than " + MAX_SECRET_FILE_BYTES + " bytes");
+            if (!Utf8.isWellFormed(bytes)) throw new IOException("not UTF-8 text");
+            return PeerSecret.parse(new String(bytes, StandardCharsets.UTF_8));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartupException("--peer-secret-file " + file + ": " + e.getMessage(), e);
+        }
     }
 
     /** The context for peers. Without an {@code https} listen URL it is opened now, to dial peers that have such a URL. */

@@ -1,6 +1,8 @@
 package io.actd.node.tls;
 
+import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
+import io.actd.actors.peer.PeerSecret;
 import io.actd.actors.peer.TlsProvider;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -28,6 +30,8 @@ import scala.Option;
 public final class PeerTls implements TlsProvider {
     private final Callable<TlsContext> opener;
     private final Supplier<Collection<String>> memberHosts;
+    private final PeerSecret secret;
+    private final Supplier<SecretTls> secretTls;
     private @Nullable TlsContext context;
 
     /**
@@ -36,9 +40,23 @@ public final class PeerTls implements TlsProvider {
      * @param opener called on first use; a member that listens on http needs TLS only if a peer has an https URL
      * @param memberHosts the hosts of all known members; if empty, every trusted certificate is accepted
      */
-    public PeerTls(Callable<TlsContext> opener, Supplier<Collection<String>> memberHosts) {
+    public PeerTls(Callable<TlsContext> opener, Supplier<Collection<String>> memberHosts, PeerSecret secret) {
         this.opener = opener;
         this.memberHosts = memberHosts;
+        this.secret = secret;
+        this.secretTls = Suppliers.memoize(() -> new SecretTls(secret));
+    }
+
+    @Override
+    public PeerSecret secret() {
+        return secret;
+    }
+
+    @Override
+    public SSLEngine arteryServer() {
+        return secret.isRequired()
+                ? secretTls.get().engine(false)
+                : uncheckedContext().server();
     }
 
     private synchronized TlsContext context() throws SSLException {
@@ -63,6 +81,7 @@ public final class PeerTls implements TlsProvider {
 
     @Override
     public SSLEngine loopbackClient() throws SSLException {
+        if (secret.isRequired()) return secretTls.get().engine(true);
         return withoutHostnameCheck(context().client("localhost", -1));
     }
 
@@ -136,16 +155,20 @@ public final class PeerTls implements TlsProvider {
         }
     }
 
-    /** The same certificates for Artery. The peer port has verified the names in a client's certificate before Artery sees it. */
+    /**
+     * TLS for Artery: with the secret if that is required, and otherwise with the peer certificates. The peer port has verified the
+     * names in a client's certificate before Artery sees it.
+     */
     public SSLEngineProvider forArtery() {
         return new SSLEngineProvider() {
             @Override
             public SSLEngine createServerSSLEngine(String hostname, int port) {
-                return uncheckedContext().server();
+                return arteryServer();
             }
 
             @Override
             public SSLEngine createClientSSLEngine(String hostname, int port) {
+                if (secret.isRequired()) return secretTls.get().engine(true);
                 return uncheckedContext().client(hostname.replaceFirst("\\.$", ""), port);
             }
 

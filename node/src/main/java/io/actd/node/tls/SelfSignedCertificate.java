@@ -56,9 +56,7 @@ public final class SelfSignedCertificate {
         try {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            var generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec("secp256r1"));
-            var keys = generator.generateKeyPair();
+            var keys = generateKeys();
             // The certificate is written last, so an interrupted first start leaves no certificate without its key.
             write(files.key(), new JcaPKCS8Generator(keys.getPrivate(), null));
             write(files.certificate(), certificate(keys, hosts, years));
@@ -67,6 +65,12 @@ public final class SelfSignedCertificate {
             throw new TlsException(
                     "cannot create a self-signed certificate in " + directory + ": " + e.getMessage(), e);
         }
+    }
+
+    static KeyPair generateKeys() throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
     }
 
     private static boolean isValid(TlsSettings.KeyFiles files) throws TlsException {

@@ -17,6 +17,7 @@ import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMetrics;
+import io.actd.actors.peer.PeerSecret;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.InitialCluster;
@@ -64,7 +65,8 @@ class BootstrapOrJoinTest {
                 () -> {
                     throw new IOException("no TLS");
                 },
-                List::of);
+                List::of,
+                PeerSecret.NONE);
         networks.add(new TcpNetwork(PeerMetrics.NONE, environment, noTls, PekkoCluster.NONE, urls -> {}));
         return networks.getLast();
     }

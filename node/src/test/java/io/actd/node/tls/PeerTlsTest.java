@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PeerMetrics;
+import io.actd.actors.peer.PeerSecret;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.node.config.NodeConfig;
@@ -60,7 +61,7 @@ class PeerTlsTest {
         return new TcpNetwork(
                 PeerMetrics.NONE,
                 environment,
-                new PeerTls(() -> TlsContext.open(settings), () -> List.of("member.test")),
+                new PeerTls(() -> TlsContext.open(settings), () -> List.of("member.test"), PeerSecret.NONE),
                 PekkoCluster.NONE,
                 urls -> {});
     }
