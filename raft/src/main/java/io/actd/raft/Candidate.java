@@ -40,7 +40,13 @@ final class Candidate implements Role {
         for (long peer : state.membership().voters()) {
             if (peer != state.self() && !votes.hasVoted(peer)) {
                 var request = new RequestVote(
-                        state.self(), peer, state.currentTerm(), state.log().last(), false, leadershipTransfer);
+                        state.self(),
+                        peer,
+                        state.currentTerm(),
+                        state.log().last(),
+                        false,
+                        leadershipTransfer,
+                        state.lastPublishable());
                 state.sendWhenDurable(request, state.log().lastIndex());
             }
         }

@@ -7,13 +7,17 @@ final class InflightWindow {
     private record Inflight(long lastIndex, long bytes) {}
 
     private final int maxMessages;
-    private final long maxBytes;
+    private long maxBytes;
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long bytes;
 
     InflightWindow(int maxMessages, long maxBytes) {
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
+    }
+
+    void resize(long newMaxBytes) {
+        maxBytes = newMaxBytes;
     }
 
     boolean isFull() {

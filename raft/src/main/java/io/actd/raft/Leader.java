@@ -35,7 +35,7 @@ final class Leader implements Role {
     private int transferTicks;
 
     /**
-     * Proposals received during a leadership transfer. If the transfer fails, this leader appends them. If it succeeds,
+     * Proposals received while {@link #isHandingOver}. If a transfer fails, this leader appends them. Otherwise
      * they are in no log, which their proposers detect when an entry of the next term is applied.
      */
     private final List<Message.ForwardedProposal> deferredProposals = new ArrayList<>();
@@ -48,7 +48,7 @@ final class Leader implements Role {
     private long lastStallTransferee;
 
     /**
-     * Positive once this leader is removed. From then on it only spreads the commit index and prompts a successor
+     * Positive once this leader is removed or demoted. From then on it only spreads the commit index and prompts a successor
      * (thesis §4.2.2).
      */
     private int ticksSinceRemoval;
@@ -97,6 +97,8 @@ final class Leader implements Role {
             } else {
                 continueTransfer(); // TimeoutNow was lost, or the target must apply a conf change first
             }
+        } else if (state.ownRemovalFromPair() != 0) {
+            advanceCommit(); // repeats a transfer that has failed
         } else if (isDiskStalled()) {
             transferAfterDiskStall();
         }
@@ -166,7 +168,7 @@ final class Leader implements Role {
         if (isRemoved()) {
             return; // the next leader commits the remaining entries
         }
-        long index = replication.majorityIndex();
+        long index = stopBeforeOwnRemoval(replication.majorityIndex());
         boolean advanced = index > state.commitIndex() && state.log().termAt(index) == state.currentTerm();
         if (advanced) {
             uncommittedBytes -= state.log().sizeBytes(state.commitIndex() + 1, index);
@@ -179,6 +181,21 @@ final class Leader implements Role {
         if (advanced) {
             continueReads();
         }
+    }
+
+    /**
+     * The leader of two voters transfers leadership instead of committing its own removal (thesis §4.2.2). If it exited
+     * before the other voter knew of that commit, that voter would wait forever for its vote.
+     *
+     * @return the index up to which this leader may commit
+     */
+    private long stopBeforeOwnRemoval(long majorityIndex) {
+        long removalIndex = state.ownRemovalFromPair();
+        if (removalIndex == 0 || majorityIndex < removalIndex) {
+            return majorityIndex;
+        }
+        transferLeadership(replication.mostAdvancedVoter(state.self()));
+        return removalIndex - 1;
     }
 
     private boolean hasCommittedInOwnTerm() {
@@ -217,7 +234,7 @@ final class Leader implements Role {
         // Thesis §4.1: one change at a time. An entry of this term must be committed first, or the previous leader's
         // change could be committed by a majority that does not overlap with this leader's.
         if (type == Entry.Type.CONF_CHANGE
-                && (transferTo != 0 || state.hasUnappliedConfChange() || !hasCommittedInOwnTerm())) {
+                && (isHandingOver() || state.hasUnappliedConfChange() || !hasCommittedInOwnTerm())) {
             return DropReason.CONF_CHANGE_PENDING;
         }
         long bytes = 0;
@@ -231,7 +248,7 @@ final class Leader implements Role {
         if (overLimit || state.isLogFull()) {
             return DropReason.LOG_FULL;
         }
-        if (transferTo != 0) {
+        if (isHandingOver()) {
             deferredProposals.add(proposal);
             deferredBytes += bytes;
             return null;
@@ -239,6 +256,11 @@ final class Leader implements Role {
         append(type, proposal.payloads());
         replication.sendAll(false);
         return null;
+    }
+
+    /** True during a transfer and after a demotion, when a new entry could cost the successor its election. */
+    private boolean isHandingOver() {
+        return transferTo != 0 || !state.isVoter();
     }
 
     /** §5.3, Leader Append-Only: existing entries are never changed or deleted. */
@@ -428,7 +450,7 @@ final class Leader implements Role {
     }
 
     /**
-     * Thesis §4.2.2: a removed leader steps down once its removal is committed. It sends TimeoutNow, so that its peers
+     * Thesis §4.2.2: a removed or demoted leader steps down once that is committed. It sends TimeoutNow, so that its peers
      * need not wait for an election timeout. It keeps sending the commit index for one election timeout: in a group of
      * two, the other voter cannot lead until it learns that it is alone, and a single message may be lost.
      */

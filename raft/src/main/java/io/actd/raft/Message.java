@@ -23,12 +23,25 @@ public sealed interface Message {
      * @param preVote whether this is a pre-vote, which changes neither term nor vote
      * @param leadershipTransfer whether the leader requested the election, which overrides leader stickiness (thesis
      *     §4.2.3)
+     * @param committed the last entry that the sender knows to be committed, from which a member without a leader learns of a conf change
      */
-    record RequestVote(long from, long to, long term, EntryId last, boolean preVote, boolean leadershipTransfer)
-            implements Message {}
+    record RequestVote(
+            long from, long to, long term, EntryId last, boolean preVote, boolean leadershipTransfer, EntryId committed)
+            implements Message {
+        /** Creates a request that reports no committed entry. */
+        public RequestVote(long from, long to, long term, EntryId last, boolean preVote, boolean leadershipTransfer) {
+            this(from, to, term, last, preVote, leadershipTransfer, EntryId.ZERO);
+        }
+    }
 
-    /** Response to {@link RequestVote}. */
-    record RequestVoteResponse(long from, long to, long term, boolean preVote, boolean granted) implements Message {}
+    /** Response to {@link RequestVote}, with the last entry that the voter knows to be committed. */
+    record RequestVoteResponse(long from, long to, long term, boolean preVote, boolean granted, EntryId committed)
+            implements Message {
+        /** Creates a response that reports no committed entry. */
+        public RequestVoteResponse(long from, long to, long term, boolean preVote, boolean granted) {
+            this(from, to, term, preVote, granted, EntryId.ZERO);
+        }
+    }
 
     /**
      * AppendEntries RPC with entries, or an empty probe (§5.3).

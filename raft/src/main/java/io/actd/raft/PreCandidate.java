@@ -33,7 +33,13 @@ final class PreCandidate implements Role {
         for (long peer : state.membership().voters()) {
             if (!votes.hasVoted(peer)) {
                 state.send(new RequestVote(
-                        state.self(), peer, state.currentTerm() + 1, state.log().last(), true, false));
+                        state.self(),
+                        peer,
+                        state.currentTerm() + 1,
+                        state.log().last(),
+                        true,
+                        false,
+                        state.lastPublishable()));
             }
         }
     }
@@ -53,7 +59,6 @@ final class PreCandidate implements Role {
             return campaign();
         }
         requestMissingVotes(); // a voter that still hears the old leader does not respond, but that may change soon
-        // longer
         return this;
     }
 

@@ -65,6 +65,10 @@ final class Progress {
         this.nextIndex = nextIndex;
     }
 
+    void resizeWindow(long maxBytes) {
+        window.resize(maxBytes);
+    }
+
     Mode mode() {
         return mode;
     }

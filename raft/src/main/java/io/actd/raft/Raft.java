@@ -91,10 +91,40 @@ public final class Raft {
                 become(role.follow(leaderOf(message)));
             }
         } else if (message.term() < state.currentTerm()) {
+            learnCommittedChange(message);
             rejectStale(message);
             return;
         }
+        learnCommittedChange(message);
         become(role.receive(message));
+    }
+
+    /**
+     * Commits a conf change that the sender of a vote message knows to be committed. Otherwise a learner that is unaware of
+     * its promotion could deny every vote for its longer log, and never campaign itself.
+     */
+    private void learnCommittedChange(Message message) {
+        EntryId committed =
+                switch (message) {
+                    case RequestVote request -> request.committed();
+                    case RequestVoteResponse response -> response.committed();
+                    default -> EntryId.ZERO;
+                };
+        if (committed.index() <= state.commitIndex() || role instanceof Leader) {
+            return;
+        }
+        // §5.3: an earlier entry of the same term precedes the committed one in the log of that term's leader.
+        EntryId held = state.log().lastNotAfter(committed.index(), committed.term());
+        if (held.term() != committed.term() || !state.log().hasConfChangeBetween(state.commitIndex(), held.index())) {
+            return;
+        }
+        // Only the leaders from the sender's term on are certain to have these entries (§5.4), so follow no earlier
+        // one.
+        if (carriesFutureTerm(message) && message.term() - 1 > state.currentTerm()) {
+            state.enterTerm(message.term() - 1);
+            become(role.follow(0));
+        }
+        state.commitTo(held.index());
     }
 
     /**
@@ -129,7 +159,8 @@ public final class Raft {
         long to = message.from();
         switch (message) {
             case RequestVote request ->
-                state.send(new RequestVoteResponse(self, to, state.currentTerm(), request.preVote(), false));
+                state.send(new RequestVoteResponse(
+                        self, to, state.currentTerm(), request.preVote(), false, state.lastPublishable()));
             case Message.AppendEntries ignored -> sendTermTo(to);
             case Message.Heartbeat ignored -> sendTermTo(to);
             case Message.InstallSnapshot ignored -> sendTermTo(to);

@@ -1,5 +1,7 @@
 package io.actd.raft;
 
+import java.util.function.ToLongFunction;
+
 /**
  * Settings of the Raft core for one member.
  *
@@ -10,11 +12,12 @@ package io.actd.raft;
  * @param preVote whether to run a pre-vote before each election (thesis §9.6)
  * @param checkQuorum whether a leader steps down after an election timeout without contact to a majority (thesis §6.2)
  * @param maxInflightMessages limit on unacknowledged appends per peer
- * @param maxInflightBytes limit on unacknowledged entry bytes per peer
+ * @param maxInflightBytes limit on unacknowledged entry bytes per voter, and for all learners together
  * @param maxMessageBytes limit on entry bytes per append; a single entry may exceed it
  * @param maxUncommittedBytes limit on entry bytes that a leader accepts beyond the commit index
  * @param maxLogBytes limit on entry bytes in memory. Above it a leader accepts no proposals and a follower no entries:
  *     entries must stay in the log until they are durable in the store, which may be slow
+ * @param removedMember returns the id of the member that a conf change removes from the group, 0 if none
  */
 public record RaftConfig(
         long self,
@@ -26,7 +29,8 @@ public record RaftConfig(
         long maxInflightBytes,
         int maxMessageBytes,
         long maxUncommittedBytes,
-        long maxLogBytes) {
+        long maxLogBytes,
+        ToLongFunction<Payload> removedMember) {
     public RaftConfig {
         if (self == 0) throw new IllegalArgumentException("member id must not be 0");
         if (heartbeatTicks < 1) throw new IllegalArgumentException("heartbeatTicks must be >= 1");
@@ -56,6 +60,7 @@ public record RaftConfig(
         private int maxMessageBytes = 1 << 20;
         private long maxUncommittedBytes = 1 << 28;
         private long maxLogBytes = Long.MAX_VALUE;
+        private ToLongFunction<Payload> removedMember = change -> 0;
 
         private Builder(long self) {
             this.self = self;
@@ -115,6 +120,12 @@ public record RaftConfig(
             return this;
         }
 
+        /** Sets {@link RaftConfig#removedMember()}; by default, no change counts as a removal. */
+        public Builder removedMember(ToLongFunction<Payload> value) {
+            removedMember = value;
+            return this;
+        }
+
         /**
          * Returns the settings.
          *
@@ -131,7 +142,8 @@ public record RaftConfig(
                     maxInflightBytes,
                     maxMessageBytes,
                     maxUncommittedBytes,
-                    maxLogBytes);
+                    maxLogBytes,
+                    removedMember);
         }
     }
 }

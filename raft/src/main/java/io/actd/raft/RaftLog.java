@@ -67,7 +67,7 @@ final class RaftLog {
         return index == start.index() ? start.term() : at(index).term();
     }
 
-    private Entry at(long index) {
+    Entry at(long index) {
         return entries.get((int) (index - start.index() - 1));
     }
 
@@ -196,6 +196,11 @@ final class RaftLog {
             }
         }
         return new EntryId(termAt(low), low);
+    }
+
+    /** Index of the conf change before the last one; 0 if fewer than two are held. */
+    long secondLastConfChange() {
+        return confChanges.reversed().stream().skip(1).findFirst().orElse(0L);
     }
 
     /** True if a conf change lies in {@code (after, upTo]}. */

@@ -57,6 +57,9 @@ final class RaftState {
         votedFor = recovered.hardState().votedFor();
         // Applied entries are committed, even if the saved commit index is lower (spec FM-23).
         commitIndex = Math.max(recovered.hardState().commitIndex(), recovered.appliedIndex());
+        // A change is appended only after the previous one is committed. A torn write can keep the entry and lose that
+        // commit index, and majorities that are two changes apart need not overlap (thesis §4.1).
+        commitIndex = Math.max(commitIndex, log.secondLastConfChange());
         applyingIndex = recovered.appliedIndex();
         membership = recovered.membership();
         membershipIndex = recovered.appliedIndex();
@@ -111,6 +114,12 @@ final class RaftState {
     long publishableCommitIndex() {
         long first = log.firstConfChangeBetween(Math.max(durability.commitIndex(), applyingIndex), commitIndex);
         return first == 0 ? commitIndex : first - 1;
+    }
+
+    /** The entry at {@link #publishableCommitIndex()}. */
+    EntryId lastPublishable() {
+        long index = publishableCommitIndex();
+        return new EntryId(log.termAt(index), index);
     }
 
     /** True if the in-memory log is over its limit, until more entries are durable in the store and compacted. */
@@ -184,6 +193,12 @@ final class RaftState {
     /** True while a conf change of the log, committed or not, is not part of the membership (thesis §4.1). */
     boolean hasUnappliedConfChange() {
         return log.hasConfChangeBetween(membershipIndex, log.lastIndex());
+    }
+
+    /** Index of the uncommitted entry that removes this member from a group of two voters; 0 if there is none. */
+    long ownRemovalFromPair() {
+        long index = membership.voters().size() == 2 ? log.firstConfChangeBetween(commitIndex, log.lastIndex()) : 0;
+        return index != 0 && config.removedMember().applyAsLong(log.at(index).payload()) == self() ? index : 0;
     }
 
     // ---- log and commit

@@ -15,6 +15,9 @@ final class Replication {
     /** Election timeouts after which a peer that received a snapshot but has not acknowledged it is probed again. */
     private static final int INSTALL_ELECTION_TIMEOUTS = 10;
 
+    /** Snapshots that are sent to learners at a time. Each takes memory, and bandwidth of the disk and the network. */
+    private static final int MAX_LEARNER_SNAPSHOTS = 4;
+
     private final RaftState state;
     private final Map<Long, Progress> peers = new TreeMap<>(Long::compareUnsigned);
 
@@ -36,7 +39,19 @@ final class Replication {
                 }
             }
         }
+        peers.forEach((peer, progress) -> progress.resizeWindow(windowBytes(peer)));
         return added;
+    }
+
+    /** The learners divide one window, so that the memory for them does not grow with their number. */
+    private long windowBytes(long peer) {
+        var learners = state.membership().learners();
+        return Math.ceilDiv(state.config().maxInflightBytes(), learners.contains(peer) ? learners.size() : 1);
+    }
+
+    private int messageBytes(long peer) {
+        int maxBytes = state.config().maxMessageBytes();
+        return state.membership().isVoter(peer) ? maxBytes : (int) Math.min(maxBytes, windowBytes(peer));
     }
 
     /**
@@ -77,7 +92,7 @@ final class Replication {
         RaftLog log = state.log();
         long next = progress.nextIndex();
         var previous = new EntryId(log.termAt(next - 1), next - 1);
-        send(peer, progress, previous, log.slice(next, state.config().maxMessageBytes()));
+        send(peer, progress, previous, log.slice(next, messageBytes(peer)));
     }
 
     private void send(long peer, Progress progress, EntryId previous, List<Entry> entries) {
@@ -98,10 +113,7 @@ final class Replication {
         }
         if (progress.recentlyActive() && progress.beginReading()) {
             state.requestIo(new Effect.ReadLog(
-                    peer,
-                    progress.nextIndex(),
-                    state.log().start().index(),
-                    state.config().maxMessageBytes()));
+                    peer, progress.nextIndex(), state.log().start().index(), messageBytes(peer)));
         }
     }
 
@@ -131,10 +143,18 @@ final class Replication {
      * transfer would fail.
      */
     private void sendSnapshot(long peer, Progress progress) {
-        if (progress.recentlyActive()) {
+        if (!state.membership().isVoter(peer) && learnerSnapshots() >= MAX_LEARNER_SNAPSHOTS) {
+            progress.becomePausedProbe();
+        } else if (progress.recentlyActive()) {
             progress.becomeSnapshot(state.log().start().index());
             state.requestIo(new Effect.SendSnapshot(peer));
         }
+    }
+
+    private long learnerSnapshots() {
+        return state.membership().learners().stream()
+                .filter(this::isReceivingSnapshot)
+                .count();
     }
 
     /** §5.2: sends every peer a heartbeat with the index up to which its entries are committed. */

@@ -109,7 +109,8 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
         }
         // A granted pre-vote carries the requested term; any other response carries this member's term.
         long term = granted ? request.term() : state.currentTerm();
-        state.send(new RequestVoteResponse(state.self(), request.from(), term, request.preVote(), granted));
+        state.send(new RequestVoteResponse(
+                state.self(), request.from(), term, request.preVote(), granted, state.lastPublishable()));
         return granted;
     }
 }

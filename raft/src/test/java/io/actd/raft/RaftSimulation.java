@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Raft group under random faults, fully determined by its seed. Messages are lost, duplicated, reordered and delayed;
- * disks and state machines lag; processes crash; the network partitions; members join and leave. Every safety property
- * is checked after every step.
+ * disks and state machines lag; processes crash; the network partitions; members join, are promoted and demoted,
+ * and leave. Every safety property is checked after every step.
  */
 final class RaftSimulation implements TestNode.Environment {
     private record Transfer(long from, long to, TestStateMachine store) {}
@@ -44,6 +44,9 @@ final class RaftSimulation implements TestNode.Environment {
     private final SafetyChecker checker = new SafetyChecker();
     private final int lossPercent;
     private final int faultsPerMille;
+    /** Whether clients change the membership too, so that changes follow each other closely. */
+    private final boolean frequentChanges;
+
     private boolean healed;
     private boolean becameLeader;
     private long nextCommand;
@@ -53,6 +56,7 @@ final class RaftSimulation implements TestNode.Environment {
         random = new Random(seed);
         lossPercent = random.nextInt(4) * 5;
         faultsPerMille = 1 + random.nextInt(15);
+        frequentChanges = seed % 3 == 0;
         boolean preVote = random.nextBoolean();
         boolean checkQuorum = random.nextBoolean();
         var membership = Membership.of(LongStream.rangeClosed(1, voters).boxed().collect(Collectors.toSet()), Set.of());
@@ -64,6 +68,7 @@ final class RaftSimulation implements TestNode.Environment {
                     .maxInflightBytes(300)
                     .maxMessageBytes(120)
                     .maxUncommittedBytes(1500)
+                    .removedMember(TestStateMachine::retiredBy)
                     .build();
             TestNode node = new TestNode(config, new TestDisk(), membership, random.nextLong(), this);
             nodes.put(id, node);
@@ -142,13 +147,18 @@ final class RaftSimulation implements TestNode.Environment {
         }
         TestNode receiver = nodes.get(message.to());
         boolean cut = isolated.contains(message.from()) != isolated.contains(message.to());
-        if (receiver != null && !lost && !cut && !down.contains(message.to())) {
+        boolean exited = node(message.from()).hasExited();
+        if (receiver != null && !exited && !lost && !cut && !down.contains(message.to())) {
             on(receiver, new Event.Receive(message));
         }
     }
 
     private void client() {
         TestNode node = leaderOrAny();
+        if (frequentChanges && random.nextBoolean()) {
+            node.proposeChange(anyChange());
+            return;
+        }
         switch (random.nextInt(8)) {
             case 0, 1, 2 -> node.propose("w" + nextCommand++, "w" + nextCommand++);
             case 3 -> node.propose("w" + nextCommand++);
@@ -227,8 +237,13 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     private String anyChange() {
-        String kind = List.of("voter", "learner", "remove").get(random.nextInt(3));
-        return kind + " " + any().id();
+        return switch (random.nextInt(16)) {
+            case 0 -> "retire " + leaderOrAny().id();
+            case 1 -> "learner " + leaderOrAny().id();
+            case 2, 3, 4 -> "learner " + any().id();
+            case 5, 6, 7 -> "remove " + any().id();
+            default -> "voter " + any().id();
+        };
     }
 
     private void finishSnapshotTransfer() {
@@ -255,6 +270,9 @@ final class RaftSimulation implements TestNode.Environment {
         int written = random.nextInt(3); // some in-flight writes still reach the disk
         while (written-- > 0 && node.hasWrites()) {
             node.writeSilently();
+        }
+        if (node.hasWrites() && random.nextBoolean()) {
+            node.writeTorn();
         }
         node.restart(random.nextLong(), random.nextBoolean());
         down.remove(node.id());
@@ -325,7 +343,7 @@ final class RaftSimulation implements TestNode.Environment {
 
     private @Nullable TestNode leader() {
         return nodes.values().stream()
-                .filter(node -> node.raft().role() == Effect.RoleName.LEADER)
+                .filter(node -> node.raft().role() == Effect.RoleName.LEADER && !node.hasExited())
                 .max((a, b) -> Long.compare(a.raft().currentTerm(), b.raft().currentTerm()))
                 .orElse(null);
     }

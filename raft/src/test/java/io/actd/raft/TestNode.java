@@ -120,6 +120,20 @@ final class TestNode {
         }
     }
 
+    /** Like {@link #writeSilently}, but the commit index, which follows the entries in the WAL, is lost. */
+    void writeTorn() {
+        long commitIndex = disk.hardState().commitIndex();
+        writeSilently();
+        var torn =
+                new HardState(disk.hardState().currentTerm(), disk.hardState().votedFor(), commitIndex);
+        disk.write(new Effect.Persist(torn, List.of(), EntryId.ZERO, true, List.of()));
+    }
+
+    /** True once it has applied its permanent removal, after which a real member exits. */
+    boolean hasExited() {
+        return store.isRetired(id());
+    }
+
     private void install(SnapshotMetadata snapshot) {
         TestStateMachine received = environment.received(this, snapshot);
         if (received == null) {

@@ -2,14 +2,17 @@ package io.actd.raft;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A state machine that remembers every applied entry. Its payloads are words; a conf change reads {@code voter 4},
- * {@code learner 4} or {@code remove 4}.
+ * {@code learner 4}, {@code remove 4}, or {@code retire 4} for a removal after which that member never returns.
  */
 final class TestStateMachine {
     private final List<Entry> applied = new ArrayList<>();
+    private final Set<Long> retired = new HashSet<>();
     private Membership membership;
 
     TestStateMachine(Membership membership) {
@@ -19,6 +22,7 @@ final class TestStateMachine {
     TestStateMachine copy() {
         var copy = new TestStateMachine(membership);
         copy.applied.addAll(applied);
+        copy.retired.addAll(retired);
         return copy;
     }
 
@@ -48,23 +52,37 @@ final class TestStateMachine {
         }
         applied.add(entry);
         if (entry.type() == Entry.Type.CONF_CHANGE) {
-            Membership changed = changed(membership, text(entry.payload()));
-            // A change that leaves fewer than two voters has no effect. If the leader removed itself from a group of
-            // two and then crashed or lost all its messages, the other voter would wait forever for its vote, since a
-            // change takes effect only when it is applied.
-            membership = changed.voters().size() < 2 ? membership : changed;
+            change(text(entry.payload()));
         }
     }
 
-    private static Membership changed(Membership before, String change) {
+    boolean isRetired(long id) {
+        return retired.contains(id);
+    }
+
+    /** See {@link RaftConfig#removedMember()}. */
+    static long retiredBy(Payload change) {
+        String[] words = text(change).split(" ", 2);
+        return words[0].equals("retire") ? Long.parseLong(words[1]) : 0;
+    }
+
+    private void change(String change) {
         String[] commands = change.split(" ", 2);
         long id = Long.parseLong(commands[1]);
-        return switch (commands[0]) {
-            case "voter" -> before.withVoter(id);
-            case "learner" -> before.withLearner(id);
-            case "remove" -> before.without(id);
-            default -> throw new AssertionError(change);
-        };
+        Membership changed =
+                switch (commands[0]) {
+                    case "voter" -> membership.withVoter(id);
+                    case "learner" -> membership.withLearner(id);
+                    case "remove", "retire" -> membership.without(id);
+                    default -> throw new AssertionError(change);
+                };
+        if (changed.voters().isEmpty() || isRetired(id)) {
+            return;
+        }
+        membership = changed;
+        if (commands[0].equals("retire")) {
+            retired.add(id);
+        }
     }
 
     static Payload payload(String text) {

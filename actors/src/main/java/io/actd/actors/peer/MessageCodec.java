@@ -114,12 +114,14 @@ final class MessageCodec {
             case Message.RequestVote m ->
                 out.setRequestVote(PeerProto.RequestVote.newBuilder()
                         .setLast(encode(m.last()))
+                        .setCommitted(encode(m.committed()))
                         .setPreVote(m.preVote())
                         .setLeadershipTransfer(m.leadershipTransfer()));
             case Message.RequestVoteResponse m ->
                 out.setRequestVoteResponse(PeerProto.RequestVoteResponse.newBuilder()
                         .setPreVote(m.preVote())
-                        .setGranted(m.granted()));
+                        .setGranted(m.granted())
+                        .setCommitted(encode(m.committed())));
             case Message.AppendEntries m -> out.setAppendEntries(encode(m));
             case Message.AppendEntriesResponse m ->
                 out.setAppendEntriesResponse(PeerProto.AppendEntriesResponse.newBuilder()
@@ -198,11 +200,18 @@ final class MessageCodec {
             case REQUEST_VOTE -> {
                 var m = in.getRequestVote();
                 yield raft(new Message.RequestVote(
-                        from, to, term, decode(m.getLast()), m.getPreVote(), m.getLeadershipTransfer()));
+                        from,
+                        to,
+                        term,
+                        decode(m.getLast()),
+                        m.getPreVote(),
+                        m.getLeadershipTransfer(),
+                        decode(m.getCommitted())));
             }
             case REQUEST_VOTE_RESPONSE -> {
                 var m = in.getRequestVoteResponse();
-                yield raft(new Message.RequestVoteResponse(from, to, term, m.getPreVote(), m.getGranted()));
+                yield raft(new Message.RequestVoteResponse(
+                        from, to, term, m.getPreVote(), m.getGranted(), decode(m.getCommitted())));
             }
             case APPEND_ENTRIES -> raft(decode(in.getAppendEntries(), from, to, term));
             case APPEND_ENTRIES_RESPONSE -> {

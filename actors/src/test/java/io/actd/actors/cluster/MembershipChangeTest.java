@@ -184,6 +184,22 @@ class MembershipChangeTest {
     }
 
     @Test
+    void leaderOfTwoRemoved_otherVoterNeedsNoFurtherMessageFromIt() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var third = cluster.follower();
+            ok(cluster.leader().change(new MemberChange.Remove(third.id)));
+            third.kill();
+            var leader = cluster.leader();
+            var other = cluster.follower();
+            long term = leader.api().status().term();
+            ok(leader.change(new MemberChange.Remove(leader.id)));
+            assertTrue(leader.api().status().term() > term, "the next leader has committed the removal");
+            leader.kill();
+            ok(other.put("k", "v"));
+        }
+    }
+
+    @Test
     void leadershipTransfer_succeedsOnlyToReachableVoter() { // spec MT-12
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();

@@ -36,9 +36,9 @@ final class SampleMessages {
 
     private static Stream<Message> raftMessages() {
         return Stream.of(
-                new Message.RequestVote(1, 2, 7, new EntryId(6, 80), true, false),
+                new Message.RequestVote(1, 2, 7, new EntryId(6, 80), true, false, new EntryId(5, 70)),
                 new Message.RequestVote(1, 2, 7, new EntryId(0, 0), false, true),
-                new Message.RequestVoteResponse(1, 2, 7, false, true),
+                new Message.RequestVoteResponse(1, 2, 7, false, true, new EntryId(5, 70)),
                 new Message.RequestVoteResponse(1, 2, 7, true, false),
                 append(80, "put a", "", "put b"),
                 append(80),

@@ -126,6 +126,15 @@ public final class ConfChanges {
         }
     }
 
+    /** Returns the ID of the member that this entry removes or replaces; 0 if none. */
+    public static long removedMember(byte[] data) {
+        var change = parse(data);
+        if (change.getType() == ConfChange.Type.RemoveNode) return change.getNodeId();
+        return change.getContext().isEmpty()
+                ? 0
+                : MemberJson.context(change.getContext().toByteArray()).replaces();
+    }
+
     /** Every scalar is written, zero included (spec FM-3). */
     private static byte[] encode(long requestId, ConfChange.Type type, long memberId, byte[] context) {
         var change = ConfChange.newBuilder().setId(requestId).setType(type).setNodeId(memberId);

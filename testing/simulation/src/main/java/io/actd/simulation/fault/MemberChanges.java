@@ -8,7 +8,6 @@ import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
-import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
@@ -31,7 +30,7 @@ import java.util.function.Predicate;
  */
 public final class MemberChanges {
     private static final long RETRY_NANOS = 700_000_000L;
-    private static final long DECOMMISSION_DELAY_NANOS = 2_000_000_000L;
+    private static final long MAX_DECOMMISSION_DELAY_NANOS = 4_000_000_000L;
 
     private final List<Host> hosts;
     private final SplittableRandom random;
@@ -106,15 +105,16 @@ public final class MemberChanges {
     private void remove(Host host, Runnable then) {
         long id = host.memberId();
         host.allowExit();
-        retryUntil(id, Described::removed, api -> removal(api, id), description -> decommissionLater(host, then));
+        retryUntil(
+                id,
+                Described::removed,
+                api -> MemberRemoveRequest.newBuilder().setID(id).build(),
+                description -> decommissionLater(host, then));
     }
 
-    /**
-     * A removed member exits when it learns of its removal; otherwise it is killed here. This must not happen too
-     * early: with two voters, the remaining one must first learn from the removed member that the removal is committed.
-     */
+    /** A removed member exits when it learns of its removal, unless it is killed here first. */
     private void decommissionLater(Host host, Runnable then) {
-        process.after(DECOMMISSION_DELAY_NANOS + random.nextLong(DECOMMISSION_DELAY_NANOS), "retire", () -> {
+        process.after(random.nextLong(MAX_DECOMMISSION_DELAY_NANOS), "retire", () -> {
             host.decommission();
             host.stop(ExitCause.KILLED);
             then.run();
@@ -155,20 +155,6 @@ public final class MemberChanges {
     private static long currentId(Host host, long fallback) {
         var api = host.api();
         return api != null && api.state().membership().contains(api.memberId()) ? api.memberId() : fallback;
-    }
-
-    /**
-     * Returns the next request for a removal. The leader of two voters first transfers leadership. Otherwise the
-     * other voter, if it is down at that time, would wait forever for the vote of the removed member.
-     */
-    private static Message removal(MemberApi api, long id) {
-        var voters = api.state().membership().voters();
-        if (voters.size() == 2 && api.status().leader() == id) {
-            for (long voter : voters)
-                if (voter != id)
-                    return MoveLeaderRequest.newBuilder().setTargetID(voter).build();
-        }
-        return MemberRemoveRequest.newBuilder().setID(id).build();
     }
 
     private static Optional<Long> findMember(Described description, List<Long> ids) {
