@@ -5,6 +5,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.watch.WatchHub;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Wraps a real member, so that a test can make it appear leaderless, lagging, or as another member of its cluster. */
 final class FaultInjectingMember implements MemberApi {
+    private volatile @Nullable SpaceShortage shortage;
+    private volatile Runnable outOfService = () -> {};
     private final MemberApi member;
     private volatile boolean leaderless;
 
@@ -217,5 +220,21 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public void afterCompaction(Runnable whenDone) {
         member.afterCompaction(whenDone);
+    }
+
+    /** Behaves like a replica that has run out of space. */
+    void runOutOfSpace() {
+        shortage = new SpaceShortage("its disk is full", true);
+        outOfService.run();
+    }
+
+    @Override
+    public @Nullable SpaceShortage shortage() {
+        return shortage;
+    }
+
+    @Override
+    public void whileOutOfService(Runnable listener) {
+        outOfService = listener;
     }
 }

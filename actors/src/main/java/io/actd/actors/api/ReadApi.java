@@ -3,8 +3,10 @@ package io.actd.actors.api;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ResponseHeader;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Gives access to the member's IDs, its Raft status and its applied state. Thread-safe. */
 public interface ReadApi {
@@ -22,6 +24,30 @@ public interface ReadApi {
         var learners = state().membership().learners();
         return !learners.isEmpty() && learners.contains(memberId());
     }
+
+    /** Whether this member is a learner of a managed cluster, which serves all requests. */
+    default boolean isReplica() {
+        return state().members().isReplica(memberId());
+    }
+
+    /** Whether this member is a learner that rejects most requests, as in etcd (spec M-14). */
+    default boolean isManualLearner() {
+        return isLearner() && !state().members().managed().isEnabled();
+    }
+
+    /** Null unless this member is a replica that has run out of space. */
+    default @Nullable SpaceShortage shortage() {
+        return null;
+    }
+
+    /** Returns the error for clients while this member is out of service; otherwise null. */
+    default @Nullable EtcdError serviceError() {
+        if (state().isCorrupt()) return EtcdError.STORE_CORRUPT;
+        return shortage() == null ? null : EtcdError.REPLICA_NO_SPACE;
+    }
+
+    /** Runs {@code listener}, which must not block, periodically while this member is a replica with a {@link #serviceError}. */
+    default void whileOutOfService(Runnable listener) {}
 
     /** The executor for blocking reads, such as hashes and MVCC history. */
     Executor blockingExecutor();

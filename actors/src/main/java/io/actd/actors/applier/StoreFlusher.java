@@ -236,7 +236,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
      */
     private void defragmentIfNeeded() {
         var store = state.store();
-        if (store.isFragmented(state.alarms().any(AlarmType.NOSPACE))
+        if (store.isFragmented(state.alarms().any(AlarmType.NOSPACE) || state.exceedsQuota(1))
                 || store.reclaimableBytes() > state.quotas().maxWastedBytes()) defragment();
     }
 

@@ -185,6 +185,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     }
 
     private void compareCompactions() {
+        if (!repairer.alarmsOfFormerVoters().isEmpty()) compareStores();
         var last = member.state().store().lastCompactionHash();
         if (last.isEmpty() || !member.status().isLeader()) return;
         long revision = last.get().hashRevision();
@@ -209,6 +210,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             case Undecided(Set<Long> members) -> onUndecided(members, comparison);
         }
         getContext().getLog().info("finished peer corruption check"); // spec OP-102
+        if (member.status().isLeader() && comparison.hasMajority() && comparison.votersAgree())
+            repairer.alarmsOfFormerVoters().forEach(repairer::clearAlarm);
         // A compaction ran before this member's own hash was complete.
         if (!comparison.isKnown(member.memberId()) && !member.state().isCorrupt())
             timers.startSingleTimer("retry", Tick.COMPARE_STORES, RETRY_DELAY);
@@ -229,7 +232,9 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         getContext().getLog().error("found data inconsistency with peers; hashes at {}", comparison);
         // The alarm of spec OP-102 names one member, that of OP-103 none.
         boolean ofCompaction = comparison.revision() == lastComparedCompaction;
-        if (initialCheck == null) repairer.raiseAlarm(ofCompaction ? 0 : Collections.min(members));
+        boolean onlyReplicasDiffer = member.state().members().managed().isEnabled() && comparison.votersAgree();
+        if (initialCheck == null && !onlyReplicasDiffer)
+            repairer.raiseAlarm(ofCompaction ? 0 : Collections.min(members));
         completeInitialCheck(false);
     }
 

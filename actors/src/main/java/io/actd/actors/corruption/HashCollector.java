@@ -44,7 +44,12 @@ final class HashCollector {
      */
     boolean start(long revision, long compactedRevision, boolean urgent) {
         var state = member.state();
-        var all = state.members().all().stream().map(Member::getID).collect(Collectors.toSet());
+        // Replicas cannot decide the result, so a starting member does not wait for them.
+        var all = state.members().all().stream()
+                .map(Member::getID)
+                .filter(id ->
+                        !urgent || id == member.memberId() || !state.members().isReplica(id))
+                .collect(Collectors.toSet());
         if (all.size() <= 1 || comparison != null || state.isCorrupt()) return false;
         comparison = new HashComparison(
                 member.memberId(),

@@ -81,6 +81,11 @@ final class HashComparison {
         return majorityHash().isPresent();
     }
 
+    /** Whether the known hashes of the voters are all the same. */
+    boolean votersAgree() {
+        return Set.copyOf(Maps.filterKeys(hashes, voters::contains).values()).size() <= 1;
+    }
+
     private OptionalInt majorityHash() {
         var votes = new HashMap<Integer, Integer>();
         hashes.forEach((member, hash) -> votes.merge(hash, voters.contains(member) ? 1 : 0, Integer::sum));

@@ -69,7 +69,7 @@ final class HashResponder {
                 case StoreHasher.Known(int hash) -> respond(request, OptionalInt.of(hash));
                 case StoreHasher.Unknown.COMPACTED -> respond(request, OptionalInt.empty());
                 case StoreHasher.Unknown.PENDING -> {
-                    if (timedOut || member.state().isCorrupt()) respond(request, OptionalInt.empty());
+                    if (timedOut || member.serviceError() != null) respond(request, OptionalInt.empty());
                     else hasher.start(request);
                 }
             }

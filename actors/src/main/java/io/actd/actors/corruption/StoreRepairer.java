@@ -3,11 +3,14 @@ package io.actd.actors.corruption;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -46,7 +49,7 @@ final class StoreRepairer {
     /** Marks the store as corrupt, or raises the alarm if no other voter could send a snapshot. */
     void start(String reason) {
         var state = member.state();
-        if (state.membership().voters().size() <= 1) {
+        if (state.membership().voters().size() <= 1 && !member.isReplica()) {
             raiseAlarm(member.memberId());
         } else if (!state.isCorrupt()) {
             LOG.error("local store is corrupt: {}; serving no clients until the leader's snapshot replaces it", reason);
@@ -93,6 +96,23 @@ final class StoreRepairer {
                 .setAction(AlarmAction.ACTIVATE)
                 .setMemberID(memberId)
                 .setAlarm(AlarmType.CORRUPT));
+    }
+
+    /** Returns the CORRUPT alarms that name a replica or a removed member of a managed cluster. */
+    List<AlarmMember> alarmsOfFormerVoters() {
+        var members = member.state().members();
+        if (!members.managed().isEnabled()) return List.of();
+        return member.state().alarms().active(AlarmType.CORRUPT).stream()
+                .filter(alarm -> members.isReplica(alarm.getMemberID()) || members.wasRemoved(alarm.getMemberID()))
+                .toList();
+    }
+
+    void clearAlarm(AlarmMember alarm) {
+        LOG.info("the voters have the same data; clearing alarm CORRUPT of {}", MemberIds.hex(alarm.getMemberID()));
+        propose(AlarmRequest.newBuilder()
+                .setAction(AlarmAction.DEACTIVATE)
+                .setMemberID(alarm.getMemberID())
+                .setAlarm(alarm.getAlarm()));
     }
 
     /** Ignores the outcome: a lost proposal is repeated by the next comparison or the next poll. */

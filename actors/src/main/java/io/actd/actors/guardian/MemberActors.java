@@ -33,6 +33,7 @@ import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.raft.RaftConfig;
 import java.util.List;
 import java.util.function.Consumer;
@@ -52,7 +53,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 final class MemberActors {
     private static final SnapshotSettings SNAPSHOTS = SnapshotSettings.DEFAULTS;
 
-    /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. */
+    /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. All learners count as one. */
     private static final int MAX_LAGGING_PEERS = 4;
 
     private final ActorContext<Member.Command> context;
@@ -94,7 +95,7 @@ final class MemberActors {
         var environment = dependencies.environment();
         var metrics = dependencies.metrics();
 
-        var routes = new PeerMessageRouter(facade.connections());
+        var routes = new PeerMessageRouter(facade);
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
                 config, files.state(), peers, facade.connections(), () -> guardian.tell(Member.Removed.INSTANCE));
@@ -130,7 +131,7 @@ final class MemberActors {
                 statuses,
                 peerList::introduce,
                 startMembershipManager(raftNode)));
-        var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk());
+        var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk(), facade::onSpaceChecked);
         context.spawn(
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
                 "space-monitor",
@@ -243,6 +244,7 @@ final class MemberActors {
                 .electionTicks(Math.toIntExact(
                         config.electionTimeout().toMillis() / config.heartbeat().toMillis()))
                 .preVote(config.preVote())
+                .removedMember(change -> ConfChanges.removedMember(change.bytes()))
                 .maxInflightBytes(Math.min(
                         defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / MAX_LAGGING_PEERS))
                 .maxUncommittedBytes(proposals)

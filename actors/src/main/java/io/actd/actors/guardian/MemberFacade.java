@@ -7,6 +7,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.forwarding.LeaderForwarder;
@@ -39,6 +40,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -83,6 +85,7 @@ final class MemberFacade implements MemberApi {
     private final @Nullable ReconfigurationChecks checks;
     private final int maxLearners;
     private final CompletableFuture<ExitReason> exited = new CompletableFuture<>();
+    private final List<Runnable> outOfServiceListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger waitingReads = new AtomicInteger();
     private volatile RaftStatus status = RaftStatus.STARTING;
     private volatile @Nullable DiskIdentity disk;
@@ -90,6 +93,7 @@ final class MemberFacade implements MemberApi {
     private volatile @Nullable AppliedLog log;
     private volatile @Nullable ActorRefs actors;
     private volatile Reachability reachability = Reachability.NONE;
+    private volatile @Nullable SpaceShortage shortage;
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
@@ -140,6 +144,21 @@ final class MemberFacade implements MemberApi {
 
     void reportStopping() {
         actors().statuses().reportStopping();
+    }
+
+    void onSpaceChecked(@Nullable SpaceShortage found) {
+        shortage = found;
+        if (isReplica() && serviceError() != null) outOfServiceListeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public @Nullable SpaceShortage shortage() {
+        return shortage;
+    }
+
+    @Override
+    public void whileOutOfService(Runnable listener) {
+        outOfServiceListeners.add(listener);
     }
 
     /** Fails all pending and future requests. */

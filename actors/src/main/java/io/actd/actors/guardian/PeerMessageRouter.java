@@ -3,6 +3,7 @@ package io.actd.actors.guardian;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
@@ -37,13 +38,14 @@ final class PeerMessageRouter implements PeerListener {
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
 
+    private final MemberApi member;
     private final PeerConnections connections;
 
     private volatile @Nullable ActorRefs actors;
 
-    PeerMessageRouter(PeerConnections connections) {
-
-        this.connections = connections;
+    PeerMessageRouter(MemberApi member) {
+        this.member = member;
+        this.connections = member.connections();
     }
 
     void attach(ActorRefs all) {
@@ -56,7 +58,9 @@ final class PeerMessageRouter implements PeerListener {
         var to = actors;
         if (to == null) return;
         switch (message) {
-            case PeerMessage.Raft raft -> to.raftNode().tell(new RaftNode.Receive(raft.message()));
+            case PeerMessage.Raft raft -> {
+                if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
+            }
             case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
             case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
             case PeerMessage.LeaderBatch batch -> {
@@ -82,6 +86,15 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
         }
+    }
+
+    /**
+     * A replica that cannot take more entries ignores heartbeats too, so that the leader neither sends nor retains entries
+     * for it. It still votes, because it may have been promoted.
+     */
+    private boolean accepts(Message message) {
+        var shortage = member.shortage();
+        return shortage == null || !shortage.stopsReplication() || message instanceof Message.RequestVote;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.actors.maintenance;
 
+import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.Disk;
@@ -13,12 +14,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Monitors the free space on the disks of the store and the WAL. Below the reserve it raises NOSPACE for this member,
@@ -29,7 +33,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * budget before they propose, so this happens only if peers have larger heaps.
  *
  * <p>It clears this member's alarm once the disks, the backend quota and the heap have all had room to spare for a few
- * seconds. It also clears the alarm of a member that is no longer in the cluster, but never one that a client raised.
+ * seconds. It also clears the alarm of a member that was removed or has become a replica, but never one that a client raised.
+ *
+ * <p>A replica raises no alarm. It reports a {@link SpaceShortage} instead, until it has room to spare again.
  *
  * <p>Sender: its own timer. Limits: one proposal at a time. On failure, such as an I/O error from the file system, it
  * is restarted with backoff and loses no important state. File system calls may block, so it runs on the blocking
@@ -60,6 +66,9 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     /** A limit has room to spare if one part in this many is free. */
     private static final int SPARE_DIVISOR = 10;
 
+    /** A replica stops following the log once it exceeds a limit by one part in this many. */
+    private static final int OVERDRAFT_DIVISOR = 4;
+
     /** A small backend quota needs room for a large request instead, up to half of the quota. */
     private static final long LARGE_REQUEST_BYTES = 2 << 20;
 
@@ -72,6 +81,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     private final List<Path> directories;
     private final long reserveBytes;
     private final long quotaBytes;
+    private final Consumer<@Nullable SpaceShortage> onChecked;
     private boolean lowOnSpace;
     private boolean proposing;
     private int ticksWithRoom;
@@ -81,21 +91,28 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
             TimerScheduler<Command> timers,
             MemberApi member,
             MemberConfig config,
-            Disk disk) {
+            Disk disk,
+            Consumer<@Nullable SpaceShortage> onChecked) {
         super(context);
         context.setLoggerName(SpaceMonitor.class); // otherwise the logger is named after the timer scheduler
         this.member = member;
         this.disk = disk;
+        this.onChecked = onChecked;
         this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
         this.reserveBytes = Math.max(config.diskReserveBytes(), MIN_RESERVE_BYTES);
         this.quotaBytes = config.quotaBytes();
         timers.startTimerWithFixedDelay(Tick.INSTANCE, INTERVAL);
     }
 
-    /** Creates the behavior, which must run on a blocking dispatcher. */
-    public static Behavior<Command> create(MemberApi member, MemberConfig config, Disk disk) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new SpaceMonitor(context, timers, member, config, disk)));
+    /**
+     * Creates the behavior, which must run on a blocking dispatcher.
+     *
+     * @param onChecked receives the new {@link MemberApi#shortage} after each check
+     */
+    public static Behavior<Command> create(
+            MemberApi member, MemberConfig config, Disk disk, Consumer<@Nullable SpaceShortage> onChecked) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new SpaceMonitor(context, timers, member, config, disk, onChecked)));
     }
 
     @Override
@@ -110,10 +127,10 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
     private void onTick() {
         boolean wasLow = lowOnSpace;
         lowOnSpace = false;
-        boolean disksHaveRoom = true;
+        long leastUsable = Long.MAX_VALUE;
         for (var directory : directories) {
             long usable = usableBytes(directory);
-            disksHaveRoom &= usable - reserveBytes >= reserveBytes / SPARE_DIVISOR;
+            leastUsable = Math.min(leastUsable, usable);
             if (usable >= reserveBytes) continue;
             lowOnSpace = true;
             if (!wasLow) logLowSpace(directory, usable);
@@ -121,6 +138,12 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         if (wasLow && !lowOnSpace) {
             getContext().getLog().info("free disk space is above the reserve again");
         }
+        boolean disksHaveRoom = leastUsable - reserveBytes >= reserveBytes / SPARE_DIVISOR;
+        if (member.isReplica()) {
+            report(findShortage(leastUsable, disksHaveRoom));
+            return;
+        }
+        report(null);
         var state = member.memory().of(Budget.STATE);
         boolean heapFull = state.usedBytes() > state.limitBytes();
         if ((lowOnSpace || heapFull) && !proposing && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
@@ -130,13 +153,40 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         clearIfRecovered(disksHaveRoom);
     }
 
+    /** A replica follows the log for as long as it safely can, because the deletions and compactions in it may end the shortage. */
+    private @Nullable SpaceShortage findShortage(long usableBytes, boolean disksHaveRoom) {
+        var heap = member.memory().of(Budget.STATE);
+        if (usableBytes < reserveBytes - reserveBytes / OVERDRAFT_DIVISOR)
+            return new SpaceShortage("its disk is full", true);
+        if (heap.usedBytes() - heap.limitBytes() > heap.limitBytes() / OVERDRAFT_DIVISOR)
+            return new SpaceShortage("its heap is full", true);
+        // The store has stopped growing, and the voters could not take the reads of all replicas.
+        if (member.state().alarms().any(AlarmType.NOSPACE)) return null;
+        boolean recovering = member.shortage() != null;
+        if (recovering ? !disksHaveRoom : lowOnSpace) return new SpaceShortage("its disk is nearly full", false);
+        if (recovering ? !heapHasRoom() : heap.usedBytes() > heap.limitBytes())
+            return new SpaceShortage("its heap is nearly full", false);
+        if (recovering ? !quotaHasRoom() : member.state().exceedsQuota(1))
+            return new SpaceShortage("its store has reached the space quota", false);
+        return null;
+    }
+
+    private void report(@Nullable SpaceShortage shortage) {
+        if (!Objects.equals(shortage, member.shortage())) {
+            if (shortage == null) getContext().getLog().info("this member serves clients again");
+            else getContext().getLog().warn("this replica serves no clients, because {}", shortage.reason());
+        }
+        onChecked.accept(shortage);
+    }
+
     private void clearIfRecovered(boolean disksHaveRoom) {
         var alarms = member.state().alarms();
         var clearable = alarms.active(AlarmType.NOSPACE).stream()
                 .filter(alarms::isAutomatic)
                 .map(AlarmMember::getMemberID)
-                .filter(id ->
-                        id == member.memberId() || member.state().members().find(id) == null)
+                .filter(id -> id == member.memberId()
+                        || member.state().members().find(id) == null
+                        || member.state().members().isReplica(id))
                 .findFirst();
         ticksWithRoom =
                 clearable.isPresent() && disksHaveRoom && heapHasRoom() && quotaHasRoom() ? ticksWithRoom + 1 : 0;
@@ -178,7 +228,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
                 .addKeyValue("path", directory)
                 .addKeyValue("usable-bytes", usable)
                 .addKeyValue("reserve-bytes", reserveBytes)
-                .log("the disk is nearly full; raising alarm");
+                .log(member.isReplica() ? "the disk is nearly full" : "the disk is nearly full; raising alarm");
     }
 
     private void propose(CommandPayload alarm) {

@@ -88,6 +88,8 @@ public final class StatusExchange {
 
     private String problem() {
         if (member.state().isCorrupt()) return "its store is corrupt";
+        var shortage = member.shortage();
+        if (shortage != null) return shortage.reason();
         return member.state().alarms().active(AlarmType.NONE).stream()
                 .filter(alarm -> alarm.getMemberID() == member.memberId())
                 .map(alarm -> "alarm " + alarm.getAlarm())

@@ -311,6 +311,19 @@ public final class Call implements Requester {
         onClose(scheduler.scheduleWithFixedDelay(interval, interval, check, executor)::cancel);
     }
 
+    /** Returns the error if the member is out of service for this call. An operator can still administer a full replica. */
+    @Nullable
+    EtcdError serviceError() {
+        if (policy.priority() == Operation.Priority.STATUS) return null;
+        var error = member().serviceError();
+        return error == EtcdError.REPLICA_NO_SPACE && root.policy.priority() == Operation.Priority.ADMIN ? null : error;
+    }
+
+    void failIfOutOfService() {
+        var error = serviceError();
+        if (error != null) fail(error);
+    }
+
     /** The request ID, if the client has sent one and this is its command, for which it counts. */
     @Nullable
     RequestId requestId() {

@@ -2,6 +2,7 @@ package io.actd.actors.request;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.SpaceShortage;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storeId the identity hash of the store, which a snapshot replaces
  * @param leaderTerm the term in which this member leads; 0 if it does not
+ * @param shortage null unless it is a replica that has run out of space
  * @param quotaPrefixes the prefixes that have a quota, in ascending order
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */
@@ -21,7 +23,8 @@ public record MemberInfo(
         int storeId,
         long leaderTerm,
         boolean hasLeader,
-        boolean isLearner,
+        boolean isManualLearner,
+        @Nullable SpaceShortage shortage,
         boolean isCorrupt,
         boolean authEnabled,
         List<AlarmMember> alarms,
@@ -37,7 +40,8 @@ public record MemberInfo(
                 System.identityHashCode(state.store()),
                 status.isLeader() ? status.term() : 0,
                 status.hasLeader(),
-                member.isLearner(),
+                member.isManualLearner(),
+                member.shortage(),
                 state.isCorrupt(),
                 state.auth().enabled(),
                 state.alarms().active(AlarmType.NONE),

@@ -193,8 +193,8 @@ final class Proposer {
 
         /**
          * The alarm stops everybody, so only a command that would otherwise succeed raises it. A bulk command or that of a
-         * tenant never does: it may fail while there is ample space for others. Any other client that sees the error also
-         * finds the alarm (spec MT-6).
+         * tenant never does: it may fail while there is ample space for others. Nor does a replica. Any other client that sees
+         * the error also finds the alarm (spec MT-6).
          */
         private CompletableFuture<ResponseBody> rejectForSpace() {
             permit.release(false);
@@ -209,7 +209,9 @@ final class Proposer {
                     command.evaluate(limited, caller);
                     return limited.commandQuota().isTenant();
                 });
-                var alarm = ofTenant || call.policy.priority() == Priority.BULK ? Stages.DONE : raiseAlarm(cost);
+                var alarm = ofTenant || member.isReplica() || call.policy.priority() == Priority.BULK
+                        ? Stages.DONE
+                        : raiseAlarm(cost);
                 return Stages.after(alarm, this::noSpace);
             });
         }

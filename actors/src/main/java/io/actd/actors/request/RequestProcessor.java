@@ -98,6 +98,7 @@ public final class RequestProcessor {
         this.scheduler = new Scheduler(system, member);
         this.proposer = new Proposer(member, settings.limits(), system.executionContext());
         this.roleLimits = new RoleLimits(member, authenticator);
+        member.whileOutOfService(() -> endless.forEach(Call::failIfOutOfService));
     }
 
     /**
@@ -186,7 +187,7 @@ public final class RequestProcessor {
     /** The steps of every operation, in order. */
     private <T> CompletableFuture<T> process(Call call, Supplier<CompletableFuture<T>> execute) {
         try {
-            EtcdError.STORE_CORRUPT.throwIf(member.state().isCorrupt() && call.policy.priority() != Priority.STATUS);
+            RequestException.throwIfError(call.serviceError());
             call.operation.validate(call.root == call ? settings.limits() : NO_LIMITS);
             var ready = after(authorize(call), () -> awaitFeature(call.feature(), VERSION_POLLS));
             // The proposer does the rest, because a command's retry ignores alarms and costs.
@@ -254,8 +255,8 @@ public final class RequestProcessor {
                     case READERS -> !settings.learnerReads();
                     case ALL -> false;
                 };
-        if (needsVoter && member.isLearner()) call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
-        if (member.state().isCorrupt() && call.policy.priority() != Priority.STATUS) call.fail(EtcdError.STORE_CORRUPT);
+        if (needsVoter && member.isManualLearner()) call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
+        call.failIfOutOfService();
         if (!caller.apiVersionIsUtf8()) call.fail(EtcdError.INVALID_CLIENT_API_VERSION);
         if (caller.requireLeader() && !member.status().hasLeader()) call.fail(EtcdError.NO_LEADER); // spec MD-2
         roleLimits.admit(method, call);

@@ -194,6 +194,9 @@ final class RaftDriver {
         batcher().onBatchStarted();
         if (!status().hasLeader()) return;
         feed(requests.takeProposals(status().term()));
+        // A replica gets no vote requests, so it cannot tell a transfer from a failover.
+        if (dependencies.state().members().isReplica(dependencies.memberId()))
+            batcher().onLeadershipTransfer(status().term());
         feed(requests.takeReads(status().term()));
     }
 

@@ -51,4 +51,13 @@ class HashComparisonTest {
         comparison.recordHash(3, 6);
         assertEquals(new Undecided(Set.of(2L, 3L)), comparison.verdict());
     }
+
+    @Test
+    void onlyLearnerDiffers_votersAgree() {
+        comparison.recordHash(1, 5);
+        comparison.recordHash(4, 6);
+        assertTrue(comparison.votersAgree());
+        comparison.recordHash(2, 6);
+        assertFalse(comparison.votersAgree());
+    }
 }

@@ -10,6 +10,7 @@ import io.actd.actors.request.RequestProcessor;
 import io.actd.actors.request.RpcException;
 import io.actd.actors.request.maintenance.HealthRead;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,9 @@ record HealthEndpoint(RequestProcessor processor, ApiMetrics metrics, BooleanSup
         if (!alarm.isEmpty()) return CompletableFuture.completedFuture(respond(alarm));
         if (!serializable && !processor.info().hasLeader()) {
             return CompletableFuture.completedFuture(respond("RAFT NO LEADER"));
+        }
+        if (!serializable && processor.info().shortage() != null) {
+            return CompletableFuture.completedFuture(respond(EtcdError.REPLICA_NO_SPACE.text()));
         }
         var read = read(processor, serializable);
         return read.thenApply(error -> {

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code /livez} and {@code /readyz}, with all checks or a single one. All checks run, even if one fails (spec OP-73). Without a leader
- * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed, every
- * path under {@code /readyz} fails, whichever checks it includes.
+ * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or a replica is out of space,
+ * every path under {@code /readyz} fails, whichever checks it includes.
  */
 record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
     private static final Logger log = LoggerFactory.getLogger(ProbeEndpoints.class);
@@ -103,6 +103,11 @@ record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSup
             ok = false;
             lines.append(new CheckResult("client_listeners", HealthEndpoint.NOT_SERVING).line());
         }
+        var shortage = processor.info().shortage();
+        if (type.equals("readyz") && shortage != null) {
+            ok = false;
+            lines.append(new CheckResult("replica_space", shortage.reason()).line());
+        }
         if (ok) return HttpResponses.plainText(200, verbose ? lines + "ok\n" : "ok\n");
         log.atError() // spec OP-75
                 .addKeyValue("path", path)
@@ -119,7 +124,7 @@ record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSup
     }
 
     private CompletionStage<String> learner() {
-        boolean learner = processor.info().isLearner();
+        boolean learner = processor.info().isManualLearner();
         return CompletableFuture.completedFuture(learner ? "not supported for learner" : "");
     }
 }

@@ -62,7 +62,7 @@ record HealthService(RequestProcessor processor, Caller caller, BooleanSupplier 
         return HealthCheckResponse.newBuilder().setStatus(status).build();
     }
 
-    /** Fails on a learner and with a corrupt store, so that clients avoid such a member. */
+    /** Fails on a manual learner and on a member that is out of service, so that clients avoid such a member. */
     private record Report(Message request, HealthService health) implements Procedure, StreamOperation {
 
         @Override

@@ -225,7 +225,7 @@ public final class Node {
         listeners.openDns(
                 localClient(),
                 environment,
-                () -> !openedMember.state().isCorrupt()
+                () -> openedMember.serviceError() == null
                         && (readyMember() != null
                                 || (restart && !openedMember.status().hasLeader())));
         ApiServer clients;

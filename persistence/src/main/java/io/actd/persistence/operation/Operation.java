@@ -54,7 +54,7 @@ public interface Operation {
             return new Policy(priority, audit, feature, BlockedBy.NONE, Idempotence.READ_ONLY, consistency, servedBy);
         }
 
-        /** Returns the policy of a request that changes something. Only voters serve it, and it needs no read index. */
+        /** Returns the policy of a request that changes something. Manual learners reject it, and it needs no read index. */
         public static Policy write(
                 Priority priority, AuditKind audit, Feature feature, BlockedBy blockedBy, Idempotence idempotence) {
             return new Policy(
@@ -131,7 +131,7 @@ public interface Operation {
         }
     }
 
-    /** The members that serve a request (spec M-14). */
+    /** The members that serve a request (spec M-14). The replicas of a managed cluster serve all requests. */
     enum ServedBy {
         VOTERS,
         /** Voters, and learners on which the operator has enabled linearizable reads. */

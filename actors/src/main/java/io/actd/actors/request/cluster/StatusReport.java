@@ -71,7 +71,8 @@ public interface StatusReport extends Procedure {
             if (storage != null)
                 response.setStorageVersion(storage + (asksForRequestIds ? RequestId.SUPPORTED_SUFFIX : ""));
             if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
-            if (state.isCorrupt()) response.addErrors(EtcdError.STORE_CORRUPT.text());
+            var error = call.member().serviceError();
+            if (error != null) response.addErrors(error.text());
             for (var alarm : state.alarms().active(AlarmType.NONE)) {
                 long id = alarm.getMemberID();
                 response.addErrors(

@@ -49,9 +49,11 @@ public record AlarmChange(AlarmRequest request) implements Command {
                 .setMemberID(request.getMemberID())
                 .setAlarmValue(request.getAlarmValue())
                 .build();
+        // A member that lags may not know yet that it is a replica.
+        boolean byReplica = byMember && ClusterTable.of(state).isReplica(request.getMemberID());
         Supplier<List<AlarmMember>> change =
                 switch (request.getAction()) {
-                    case ACTIVATE -> () -> table.activate(alarm, byMember);
+                    case ACTIVATE -> () -> byReplica ? List.of() : table.activate(alarm, byMember);
                     case DEACTIVATE ->
                         () -> byMember && !table.isAutomatic(alarm) ? List.of() : table.deactivate(alarm);
                     case GET -> () -> table.active(request.getAlarm()); // only in etcd's logs

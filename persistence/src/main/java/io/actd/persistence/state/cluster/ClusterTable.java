@@ -93,6 +93,11 @@ public final class ClusterTable {
         return managed;
     }
 
+    /** Returns whether this member is a learner of a managed cluster. */
+    public boolean isReplica(long memberId) {
+        return managed.isEnabled() && membership.learners().contains(memberId);
+    }
+
     /** Returns the member with this id, or null if there is none. */
     public @Nullable Member find(long memberId) {
         return Iterables.find(members, member -> member.getID() == memberId, null);
