@@ -7,6 +7,7 @@ import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberApi;
+import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.protocol.api.Member;
 import java.util.HashMap;
 import java.util.function.Supplier;
@@ -108,16 +109,18 @@ public final class ClusterInfoService {
         else replace(member, memberId, disk);
     }
 
+    /** One replacement at a time: a rejected proposal would only fill the log. */
+    static boolean isReplacingOther(ClusterTable table, long lost) {
+        return table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
+    }
+
     private static void replace(MemberApi member, long lost, long disk) {
         var table = member.state().members();
         var old = table.find(lost);
 
         if (old == null || table.find(disk) != null) return;
         boolean alive = member.memberId() == lost || member.connections().isConnected(lost);
-        // One replacement at a time: a rejected proposal would only fill the log.
-        boolean replacementInProgress =
-                table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
-        if (alive || replacementInProgress) return;
+        if (alive || isReplacingOther(table, lost)) return;
         var replacement = Member.newBuilder()
                 .setID(disk)
                 .setName(old.getName())

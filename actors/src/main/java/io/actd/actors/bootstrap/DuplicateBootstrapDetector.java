@@ -4,6 +4,7 @@ import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
 import java.util.Set;
 
@@ -45,6 +46,26 @@ public record DuplicateBootstrapDetector(
         var other = response.cluster();
         if (!isPossible() || other.id() != clusterId || other.incarnationId() == incarnation.id()) return Evidence.NONE;
         if (other.members().stream().noneMatch(member -> isPredecessor(member, other))) return Evidence.NONE;
+        return liveness(response);
+    }
+
+    /**
+     * Evaluates any process's response for a member with managed membership. Both clusters may have replaced all their members by
+     * themselves, so voters and URLs prove nothing. Of two clusters with the same token and initial members, the one that was
+     * bootstrapped later stops.
+     */
+    public Evidence managedEvidence(ClusterInfoResponse response) {
+        if (incarnation.initialDisks().isEmpty() || !(JoinCodec.decode(response) instanceof Described described))
+            return Evidence.NONE;
+        var other = described.cluster();
+        // A restored or converted cluster does not have the ID that its flags would give it.
+        boolean same = other.id() == clusterId || NamedBootstrap.clusterId(response.getFlags()) == clusterId;
+        long since = other.incarnation().sinceMillis();
+        boolean older = other.incarnationId() != incarnation.id() && since != 0 && since < incarnation.sinceMillis();
+        return same && older ? liveness(described) : Evidence.NONE;
+    }
+
+    private Evidence liveness(Described response) {
         boolean ranDuringBootstrap = age.compareTo(RECENT) < 0 && response.uptimeSeconds() > age.toSeconds();
         return response.hasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
     }

@@ -10,10 +10,11 @@ import io.actd.protocol.join.ClusterIncarnation;
 import io.actd.protocol.join.ClusterInfoResponse;
 
 /** Converts between {@link JoinMessage.DescribeResponse} and its message in {@code join.proto}. */
-final class JoinCodec {
+public final class JoinCodec {
     private JoinCodec() {}
 
-    static ClusterInfoResponse encode(JoinMessage.DescribeResponse response) {
+    /** Returns the message, without the fields of managed membership. */
+    public static ClusterInfoResponse encode(JoinMessage.DescribeResponse response) {
         return switch (response) {
             case NotReady notReady -> ClusterInfoResponse.getDefaultInstance();
             case Starting starting ->
@@ -45,7 +46,8 @@ final class JoinCodec {
         };
     }
 
-    static JoinMessage.DescribeResponse decode(ClusterInfoResponse response) {
+    /** Returns the response in a message. */
+    public static JoinMessage.DescribeResponse decode(ClusterInfoResponse response) {
         if (response.hasBootstrapping()) {
             var bootstrapping = response.getBootstrapping();
             return new Bootstrapping(

@@ -4,6 +4,7 @@ import io.actd.persistence.state.cluster.MemberIds;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -45,6 +46,12 @@ public final class PeerIncarnations {
      */
     public PeerIncarnations(Collection<String> peerUrls) {
         peerUrls.forEach(url -> peers.put(url, new Peer()));
+    }
+
+    /** Replaces the set of peers. New ones are pending. */
+    synchronized void setPeers(Set<String> peerUrls) {
+        peers.keySet().retainAll(peerUrls);
+        peerUrls.forEach(url -> peers.putIfAbsent(url, new Peer()));
     }
 
     /** Records that no connection to the peer could be opened. */

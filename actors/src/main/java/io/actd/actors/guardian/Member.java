@@ -239,7 +239,9 @@ public final class Member {
         if (removed) return Behaviors.same();
         removed = true;
         var log = context.getLog();
-        if (isReplaced(actors.ownPeerUrls())) {
+        if (config.reconfiguration().managed() != null) {
+            shutdown.recordRemoval(new MemberRemovedException()); // the process decides whether it joins again
+        } else if (isReplaced(actors.ownPeerUrls())) {
             // Exits as failed, not as removed: the process can restart and rejoin with an empty disk.
             var reason = new MemberReplacedException();
             log.error(MemberShutdown.FATAL_ERROR, reason);

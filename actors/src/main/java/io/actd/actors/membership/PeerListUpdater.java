@@ -47,7 +47,10 @@ public final class PeerListUpdater implements Runnable {
     @Override
     public void run() {
         var applied = state.members().all();
-        var known = applied.isEmpty() ? initialMembers : applied;
+        var known = new ArrayList<>(applied);
+        // A new member first applies memberships from before it joined, which may lack the leader.
+        if (state.members().find(self) == null)
+            initialMembers.stream().filter(member -> isUnknown(member.getID())).forEach(known::add);
         var ids = new HashSet<Long>();
         var addresses = new ArrayList<PeerAddress>();
         for (var member : known) {
@@ -68,7 +71,10 @@ public final class PeerListUpdater implements Runnable {
      * must have joined by a change that is not applied yet. Called on any thread.
      */
     public void introduce(PeerAddress sender) {
-        long id = sender.memberId();
-        if (state.members().find(id) == null && !state.members().wasRemoved(id)) peers.introduce(sender);
+        if (isUnknown(sender.memberId())) peers.introduce(sender);
+    }
+
+    private boolean isUnknown(long id) {
+        return state.members().find(id) == null && !state.members().wasRemoved(id);
     }
 }

@@ -63,7 +63,7 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
     private Channel connect(PeerUrl url) throws IOException, InterruptedException {
         if (url.unix()) return io.connect(UnixDomainSocketAddress.of(url.host()));
         IOException failure = new UnknownHostException(url.host());
-        for (var address : InetAddress.getAllByName(url.host())) {
+        for (var address : InetAddress.getAllByName(url.dialHost())) {
             try {
                 return io.connect(new InetSocketAddress(address, url.port()));
             } catch (IOException e) {

@@ -14,10 +14,26 @@ import org.apache.pekko.actor.Address;
  *
  * @param host an IPv6 address without brackets; empty for all local addresses; the path of a Unix socket
  * @param port -1 for a Unix socket
+ * @param dialHost the host to connect to: {@code host}, or one of its addresses
  */
-record PeerUrl(boolean tls, String host, int port) {
+record PeerUrl(boolean tls, String host, int port, String dialHost) {
+    /** Separates a URL from the address at which it is dialed. */
+    static final String AT = " at ";
+
     private static final Pattern TCP = Pattern.compile("(?i)http(s?)://(?:\\[([^]]+)]|([^:/\\[]*)):(\\d{1,5})");
     private static final Pattern UNIX = Pattern.compile("(?i)unix(s?):(?://)?(.+)");
+
+    PeerUrl(boolean tls, String host, int port) {
+        this(tls, host, port, host);
+    }
+
+    /** Like {@link #parse}, and also accepts the result of {@link TcpNetwork#at}. */
+    static Optional<PeerUrl> parseWithAddress(String text) {
+        int at = text.indexOf(AT);
+        if (at < 0 || UNIX.matcher(text).matches()) return parse(text);
+        return parse(text.substring(0, at))
+                .map(url -> new PeerUrl(url.tls, url.host, url.port, text.substring(at + AT.length())));
+    }
 
     /** Empty if the text is not a peer URL; a membership may hold any text (spec M-9). */
     static Optional<PeerUrl> parse(String text) {

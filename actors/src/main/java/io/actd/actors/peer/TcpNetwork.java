@@ -12,6 +12,7 @@ import io.actd.protocol.peer.PeerProto.Hello;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +158,11 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         return request(url, request, timeout, onConnected).thenApply(HandshakeResponse::getClusterInfo);
     }
 
+    /** Returns a URL for {@link #ask} that is dialed at one address of its host. TLS still verifies the host name. */
+    public static String at(String url, InetAddress address) {
+        return url + PeerUrl.AT + address.getHostAddress();
+    }
+
     /** Whether another process runs at that URL with this member's ID. Fails like {@link #ask}. */
     public CompletableFuture<Boolean> hasDuplicateAt(String url, Duration timeout) {
         return request(url, HandshakeRequest.getDefaultInstance(), timeout, () -> {})
@@ -172,7 +178,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
 
     private CompletableFuture<HandshakeResponse> request(
             String url, HandshakeRequest request, Duration timeout, Runnable onConnected) {
-        var parsed = PeerUrl.parse(url);
+        var parsed = PeerUrl.parseWithAddress(url);
         if (parsed.isEmpty()) return CompletableFuture.failedFuture(new IOException("not a peer URL: " + url));
         return dialer.dial(parsed.get(), request, timeout, onConnected, (channel, response) -> {
             channel.close();

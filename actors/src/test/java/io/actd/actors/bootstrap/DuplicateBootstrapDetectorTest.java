@@ -70,6 +70,27 @@ class DuplicateBootstrapDetectorTest {
         assertEquals(NONE, evidence());
     }
 
+    private Evidence managedEvidence() {
+        var cluster = new ClusterDescription(otherClusterId, "", List.of(), other, Map.of());
+        return new DuplicateBootstrapDetector(7, own, 11, Set.of(4L, 5L, 6L), Set.of(URL), age)
+                .managedEvidence(JoinCodec.encode(new Described(cluster, false, false, hasLeader, uptimeSeconds)));
+    }
+
+    @Test
+    void managedClustersWithoutTheirInitialMembers_onlyTheLaterBootstrapStops() {
+        assertEquals(LIVE_CLUSTER, managedEvidence());
+        other = Incarnation.bootstrapped(Map.of(1L, 10L), 3_000);
+        assertEquals(NONE, managedEvidence());
+        own = Incarnation.forced(5, 4_000);
+        assertEquals(NONE, managedEvidence());
+    }
+
+    @Test
+    void managedClusterWithAnotherId_provesNothing() {
+        otherClusterId = 8;
+        assertEquals(NONE, managedEvidence());
+    }
+
     @Test
     void clusterThatHasGrown_neverStops() {
         voters = Set.of(1L, 2L);

@@ -41,6 +41,7 @@ public final class ConfigValidator {
         validator.checkListenUrls();
         validator.checkAdvertiseUrls();
         validator.checkBootstrapMethod();
+        ManagedFlags.of(settings);
         validator.checkRaftTiming();
         CompactionRetention.of(settings);
         validator.checkTlsVersions();
@@ -62,7 +63,9 @@ public final class ConfigValidator {
 
     /** V3. */
     private void checkAdvertisedClientUrls() throws ConfigException {
-        if (settings.isSet("listen-client-urls") && !settings.isSet("advertise-client-urls")) {
+        if (settings.isSet("listen-client-urls")
+                && !settings.isSet("advertise-client-urls")
+                && !ManagedFlags.isEnabled(settings)) {
             throw new ConfigException(
                     "--advertise-client-urls is required when --listen-client-urls is set explicitly");
         }
@@ -310,7 +313,7 @@ public final class ConfigValidator {
 
     /** V20 and the thresholds of spec operations.md §2.1. */
     private void warnAboutValues() {
-        if (settings.text("name").equals("default")) {
+        if (settings.text("name").equals("default") && !ManagedFlags.isEnabled(settings)) {
             log.atWarn()
                     .addKeyValue("name", "default")
                     .log("the member has the default name, set --name to tell members apart");

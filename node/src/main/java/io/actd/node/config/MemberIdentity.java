@@ -1,5 +1,6 @@
 package io.actd.node.config;
 
+import io.actd.actors.bootstrap.ManagedStart;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.Url;
 import io.actd.protocol.api.Member;
@@ -20,6 +21,12 @@ public record MemberIdentity(Member self, long clusterId, Start start, List<Memb
     public static MemberIdentity forRestart(NodeConfig config, long memberId, long clusterId) {
         var start = config.bootstrap().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
         return new MemberIdentity(self(config, memberId), clusterId, start, List.of());
+    }
+
+    /** Returns the identity of a new member of a cluster with managed membership. */
+    public static MemberIdentity of(NodeConfig config, ManagedStart.Accepted accepted) {
+        return new MemberIdentity(
+                self(config, accepted.memberId()), accepted.clusterId(), accepted.start(), accepted.members());
     }
 
     static Member self(NodeConfig config, long memberId) {

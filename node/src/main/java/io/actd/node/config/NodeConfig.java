@@ -61,6 +61,7 @@ public record NodeConfig(
      * @param forceNew keep the data and remove all other members (spec OP-52)
      * @param replaceLostDisks whether a member that lost its disk rejoins automatically
      * @param discovery the discovery cluster; empty if {@code initialCluster} lists all initial members
+     * @param managed empty for manual membership
      */
     public record Bootstrap(
             Map<String, List<Url>> initialCluster,
@@ -68,7 +69,8 @@ public record NodeConfig(
             boolean existing,
             boolean forceNew,
             boolean replaceLostDisks,
-            Optional<DiscoveryFlags> discovery) {}
+            Optional<DiscoveryFlags> discovery,
+            Optional<ManagedFlags> managed) {}
 
     /** The parts of the {@link ApiConfig} that need no files. */
     public record Api(
@@ -127,7 +129,8 @@ public record NodeConfig(
                 existing,
                 bootstrap.forceNew(),
                 bootstrap.replaceLostDisks(),
-                Optional.empty());
+                Optional.empty(),
+                bootstrap.managed());
         return new NodeConfig(name, urls, updated, member, backend, api, services, security, observability, gates);
     }
 

@@ -18,6 +18,7 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.extension.MembershipSettings;
 import io.actd.registry.health.Network;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Converts validated flag values to a {@link NodeConfig}, and substitutes the defaults that etcd uses for 0. */
 record NodeConfigReader(FlagValues flags) {
@@ -40,12 +42,13 @@ record NodeConfigReader(FlagValues flags) {
     private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     NodeConfig read() throws ConfigException {
-        var name = flags.text("name");
-        var member = member(name);
+        var managed = ManagedFlags.of(flags);
+        var name = managed.map(given -> given.process().getName()).orElse(flags.text("name"));
+        var member = member(managed.map(ManagedFlags::settings).orElse(null));
         return new NodeConfig(
                 name,
                 urls(),
-                bootstrap(name, member.walDir()),
+                bootstrap(name, member.walDir(), managed),
                 member,
                 backend(),
                 api(member),
@@ -55,19 +58,19 @@ record NodeConfigReader(FlagValues flags) {
                 flags.gates());
     }
 
-    private Urls urls() {
+    private Urls urls() throws ConfigException {
         return new Urls(
                 flags.urls("listen-peer-urls"),
                 flags.urls("listen-client-urls"),
                 flags.urls("listen-client-http-urls"),
                 flags.urls("listen-metrics-urls"),
                 flags.urls("listen-management-urls"),
-                flags.urls("initial-advertise-peer-urls"),
-                flags.urls("advertise-client-urls"));
+                ManagedFlags.advertised(flags, "initial-advertise-peer-urls", "listen-peer-urls"),
+                ManagedFlags.advertised(flags, "advertise-client-urls", "listen-client-urls"));
     }
 
-    private MemberConfig member(String name) throws ConfigException {
-        var dataDir = Path.of(flags.optional("data-dir").orElse(name + ".etcd"));
+    private MemberConfig member(@Nullable MembershipSettings managed) throws ConfigException {
+        var dataDir = Path.of(flags.optional("data-dir").orElse(flags.text("name") + ".etcd"));
         long quota = flags.number("quota-backend-bytes");
         long batchLimit = flags.number("compaction-batch-limit");
         boolean checkpoints = flags.gates().getOrDefault(FeatureGate.LeaseCheckpoint, false);
@@ -89,8 +92,11 @@ record NodeConfigReader(FlagValues flags) {
                 .compactionBatchLimit(batchLimit <= 0 ? DEFAULT_COMPACTION_BATCH_LIMIT : clamp(batchLimit))
                 .compactionPause(orDefault(flags.duration("compaction-sleep-interval"), DEFAULT_COMPACTION_PAUSE))
                 .autoCompaction(CompactionRetention.of(flags))
-                .reconfiguration(
-                        new Reconfiguration(flags.bool("strict-reconfig-check"), clamp(flags.number("max-learners"))))
+                .reconfiguration(new Reconfiguration(
+                        flags.bool("strict-reconfig-check"),
+                        clamp(flags.number("max-learners")),
+                        managed,
+                        flags.text("zone")))
                 .corruptionChecks(corruptionChecks())
                 .build();
     }
@@ -151,7 +157,7 @@ record NodeConfigReader(FlagValues flags) {
     }
 
     /** Without {@code --initial-cluster} or discovery, the cluster consists of this member alone (spec OP-34). */
-    private Bootstrap bootstrap(String name, Path walDir) throws ConfigException {
+    private Bootstrap bootstrap(String name, Path walDir, Optional<ManagedFlags> managed) throws ConfigException {
         var discovery = DiscoveryFlags.of(flags);
         return new Bootstrap(
                 initialMembers(name, walDir),
@@ -159,7 +165,8 @@ record NodeConfigReader(FlagValues flags) {
                 flags.text("initial-cluster-state").equals("existing"),
                 flags.bool("force-new-cluster"),
                 flags.bool("replace-lost-disks"),
-                discovery);
+                discovery,
+                managed);
     }
 
     private Map<String, List<Url>> initialMembers(String name, Path walDir) throws ConfigException {
@@ -167,7 +174,7 @@ record NodeConfigReader(FlagValues flags) {
         var isEtcdDefault =
                 flags.text("initial-cluster").equals("default=http://localhost:2380") && !name.equals("default");
         if (flags.isSet("initial-cluster") && !isEtcdDefault) return flags.urlMap("initial-cluster");
-        var own = flags.urls("initial-advertise-peer-urls");
+        var own = urls().advertisedPeers();
         var domain = flags.text("discovery-srv");
         // A member that has a WAL restarts without DNS.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);

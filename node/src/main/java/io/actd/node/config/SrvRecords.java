@@ -61,7 +61,7 @@ final class SrvRecords {
         return initialMembers;
     }
 
-    private static List<Url> urls(String queryName, String scheme) throws IOException, BadValueException {
+    static List<Url> urls(String queryName, String scheme) throws IOException, BadValueException {
         var lookup = new Lookup(queryName, Type.SRV);
         lookup.setCache(null);
         if (lookup.run() == null) throw new IOException(lookup.getErrorString());

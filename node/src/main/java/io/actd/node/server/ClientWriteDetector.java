@@ -3,6 +3,7 @@ package io.actd.node.server;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
@@ -47,12 +48,14 @@ final class ClientWriteDetector {
     }
 
     private static boolean storesNothing(Entry entry) {
-        if (entry.type() != Entry.Type.NORMAL) return false;
+        if (entry.type() != Entry.Type.NORMAL)
+            return ConfChanges.isManaged(entry.payload().bytes());
         if (entry.payload().bytes().length == 0) return true; // a new leader's entry
         try {
             var request = InternalRaftRequest.parseFrom(entry.payload().bytes());
             return request.hasClusterMemberAttrSet()
                     || request.hasClusterVersionSet()
+                    || request.hasManagedUpdate()
                     || request.hasAlarm()
                     || request.hasCompaction()
                     || request.hasAuthStatus()

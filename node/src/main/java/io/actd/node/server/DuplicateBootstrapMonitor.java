@@ -3,6 +3,7 @@ package io.actd.node.server;
 import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector;
+import io.actd.actors.bootstrap.JoinCodec;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
 import io.actd.node.config.NodeConfig;
@@ -12,6 +13,8 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -65,7 +68,7 @@ final class DuplicateBootstrapMonitor {
     void onOtherIncarnation(MemberApi member, List<String> peerUrls) {
         if (config.bootstrap().forceNew()
                 || detected.isDone()
-                || !detector(member).isPossible()) return;
+                || !(isManaged() || detector(member).isPossible())) return;
         // Every initial member took part in the bootstrap. If one of them now has another incarnation, the fault is
         // with its disk.
         boolean known = member.state().members().all().stream()
@@ -79,14 +82,11 @@ final class DuplicateBootstrapMonitor {
 
     private CompletableFuture<Void> query(MemberApi member, String url) {
         return directoryClient
-                .ask(url, 0, REQUEST_TIMEOUT)
+                .network()
+                .ask(url, ClusterInfoRequest.getDefaultInstance(), REQUEST_TIMEOUT, () -> {})
                 .thenAcceptAsync(
-                        response -> {
-                            if (response instanceof Described described) evaluate(member, url, described);
-                        },
-                        Thread::startVirtualThread) // may write a file
-                .exceptionally(failure -> null) // the peer's next handshake causes the next request
-                .toCompletableFuture();
+                        response -> evaluate(member, url, response), Thread::startVirtualThread) // may write a file
+                .exceptionally(failure -> null); // the peer's next handshake causes the next request
     }
 
     private DuplicateBootstrapDetector detector(MemberApi member) {
@@ -105,9 +105,16 @@ final class DuplicateBootstrapMonitor {
         return self == null ? List.of() : self.getPeerURLsList();
     }
 
-    private synchronized void evaluate(MemberApi member, String from, Described described) {
+    private boolean isManaged() {
+        return config.bootstrap().managed().isPresent();
+    }
+
+    /** Evaluates the response of a process of another incarnation. May write a file. */
+    synchronized void evaluate(MemberApi member, String from, ClusterInfoResponse response) {
+        if (!(JoinCodec.decode(response) instanceof Described described)) return;
+        var detector = detector(member);
         boolean stops =
-                switch (detector(member).evidence(described)) {
+                switch (isManaged() ? detector.managedEvidence(response) : detector.evidence(described)) {
                     case NONE -> false;
                     case STALE_PEER -> isReady.getAsBoolean() && !ClientWriteDetector.hasWrites(member.state());
                     case LIVE_CLUSTER -> true;
@@ -157,8 +164,12 @@ final class DuplicateBootstrapMonitor {
                             + "that exists already. It has accepted writes that the existing cluster does not have, so it serves "
                             + "no clients and keeps its data. To rejoin, move " + config.dataDir()
                             + (config.walDir().startsWith(config.dataDir()) ? "" : " and " + config.walDir())
-                            + " aside and start this member with --initial-cluster=" + existing.initialCluster()
-                            + " --initial-cluster-state=existing. To read the writes, start a member on the moved directory "
+                            + " aside and start this member "
+                            + (config.bootstrap().managed().isPresent()
+                                    ? "again"
+                                    : "with --initial-cluster=" + existing.initialCluster()
+                                            + " --initial-cluster-state=existing")
+                            + ". To read the writes, start a member on the moved directory "
                             + "with --force-new-cluster and other ports. To continue with this member's data instead, stop the others and start it "
                             + "once with --force-new-cluster");
         }

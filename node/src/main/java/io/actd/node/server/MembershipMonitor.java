@@ -98,7 +98,8 @@ final class MembershipMonitor {
     private void check() {
         var running = member.get();
         if (running != null && running.status().hasLeader()) return;
-        peerUrls(running).forEach(this::query);
+        // With managed membership, the DiscoveryMonitor asks.
+        if (config.bootstrap().managed().isEmpty()) peerUrls(running).forEach(this::query);
         for (var url : ownUrls(running)) {
             if (identity.self().getPeerURLsList().contains(url)) continue;
             network.hasDuplicateAt(url, TIMEOUT).thenAccept(duplicate -> {

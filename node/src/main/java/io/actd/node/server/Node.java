@@ -2,6 +2,7 @@ package io.actd.node.server;
 
 import io.actd.actors.bootstrap.ClusterInfoClient;
 import io.actd.actors.bootstrap.ClusterInfoService;
+import io.actd.actors.bootstrap.JoinAcceptor;
 import io.actd.actors.guardian.Member;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
@@ -22,6 +23,8 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.registry.client.LocalClient;
 import io.actd.registry.health.HealthChecker;
 import java.io.IOException;
@@ -36,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -63,6 +67,9 @@ public final class Node {
     private final Environment environment;
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
+    /** Completes when a member with managed membership has to join again. */
+    private final CompletableFuture<RejoinException> mustRejoin = new CompletableFuture<>();
+
     private final NodeMetrics metrics;
     private final ClusterSystem cluster;
     private final TcpNetwork network;
@@ -140,10 +147,23 @@ public final class Node {
                 ClusterInfoService.NAME,
                 Props.empty());
         try {
-            network.listen(StartupLog.texts(config.urls().peers()), ClusterInfoClient.responder(directory, system));
+            network.listen(
+                    StartupLog.texts(config.urls().peers()), withJoins(ClusterInfoClient.responder(directory, system)));
         } catch (IOException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> withJoins(
+            Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory) {
+        var managed = config.bootstrap().managed();
+        if (managed.isEmpty()) return directory;
+        var acceptor = new JoinAcceptor(
+                managed.get().process(), environment.clock(), config.member().electionTimeout());
+        return request -> directory
+                .apply(request)
+                .thenApply(identityResolver::orManagedStart)
+                .thenApply(description -> acceptor.respond(request, description, readyMember()));
     }
 
     /** Returns null until the member is ready. */
@@ -166,8 +186,10 @@ public final class Node {
      * Opens the ports and starts the member. Blocks until it serves clients.
      *
      * @param relaunch starts a replacement node if this one turns out to be a duplicate bootstrap
+     * @param rejoin starts a replacement node if this one is removed from a managed cluster
      */
-    void startUp(StartMode mode, Callable<Node> relaunch) throws StartupException {
+    void startUp(StartMode mode, Callable<Node> relaunch, Function<RejoinException, Callable<Node>> rejoin)
+            throws StartupException {
         try {
             if (mode instanceof StartMode.Restart(var wal)) identityResolver.announceIncarnation(wal);
             watchSystem();
@@ -178,8 +200,10 @@ public final class Node {
             StartupLog.write(config, identity, mode instanceof StartMode.Restart);
             run(identity, mode instanceof StartMode.Restart);
             restartIfSuperseded(relaunch);
+            mustRejoin.thenAccept(cause -> restart(rejoin.apply(cause)));
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
             abort();
+            if (mustRejoin.isDone()) throw StartupException.because(mustRejoin.join());
             throw e;
         }
     }
@@ -218,6 +242,9 @@ public final class Node {
         duplicateBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));
         var openedMember = opened.join();
+        config.bootstrap().managed().ifPresent(flags -> new DiscoveryMonitor(
+                        network, flags, openedMember, duplicateBootstrap, this::onRemoved)
+                .start(system));
         metrics.bind(openedMember);
         var processor = listeners.bindMember(openedMember);
         localClient = new LocalClient(system, processor);
@@ -236,6 +263,11 @@ public final class Node {
         }
         await(duplicateBootstrap.idle()); // detect a duplicate bootstrap before the first client writes
         if (duplicateBootstrap.detected().isDone()) throw superseded;
+        config.bootstrap()
+                .managed()
+                .ifPresent(flags -> StartupLog.warnIfOverridden(
+                        flags.settings(),
+                        openedMember.state().members().managed().get()));
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         addShutdownTasks(openedMember, clients);
@@ -264,12 +296,34 @@ public final class Node {
     private void restartIfSuperseded(Callable<Node> relaunch) {
         duplicateBootstrap.detected().whenComplete((marked, failure) -> {
             if (failure != null) exit(NodeExit.FAILED, StartupException.reason(failure));
-            else if (!stopping)
-                restarter.begin(() -> {
-                    shutDown();
-                    return relaunch.call();
-                });
+            else restart(relaunch);
         });
+    }
+
+    private void restart(Callable<Node> launch) {
+        if (stopping) return;
+        restarter.begin(() -> {
+            shutDown();
+            return launch.call();
+        });
+    }
+
+    /** Exits, or with managed membership joins again. A member that is starting leaves that decision to the leader, because its own state may be old. */
+    private void onRemoved() {
+        var member = opened.getNow(null);
+        if (member == null || config.bootstrap().managed().isEmpty()) {
+            exit(NodeExit.REMOVED, REMOVED);
+            return;
+        }
+        var table = member.state().members();
+        if (readyMember() != null
+                && (!table.managed().isEnabled() || table.managed().isDrained(config.name()))) {
+            exit(NodeExit.REMOVED, table.managed().isEnabled() ? REMOVED + ": it was drained" : REMOVED);
+            return;
+        }
+        var cause = new RejoinException("the cluster has removed this member", DiscoveryMonitor.peerUrls(table.all()));
+        mustRejoin.complete(cause);
+        ready.completeExceptionally(cause);
     }
 
     /** This node, or the one that has replaced it. */
@@ -281,7 +335,7 @@ public final class Node {
         try {
             return stage.get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof MemberRemovedException) exit(NodeExit.REMOVED, REMOVED);
+            if (e.getCause() instanceof MemberRemovedException) onRemoved();
             throw StartupException.because(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             throw new StartupException("interrupted", e);
@@ -297,7 +351,7 @@ public final class Node {
         shutdown.addTask(
                 CoordinatedShutdown.PhaseServiceUnbind(), "clients", () -> listeners.closeClients(member, clients));
         shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "metrics", listeners::closeMetrics);
-        shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", this::stopMember);
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "member", () -> stopMember(member));
     }
 
     /** Shuts down gracefully, and blocks until everything is flushed and closed. Idempotent. */
@@ -334,14 +388,15 @@ public final class Node {
                 .applyToEither(member.whenExited().thenApply(exit -> Done.getInstance()), done -> done);
     }
 
-    private CompletionStage<Done> stopMember() {
-        return AskPattern.<Object, Done>ask(system, Member.Stop::new, MEMBER_STOP_TIMEOUT, system.scheduler());
+    private CompletionStage<Done> stopMember(MemberApi member) {
+        return AskPattern.<Object, Done>ask(system, Member.Stop::new, MEMBER_STOP_TIMEOUT, system.scheduler())
+                .applyToEither(member.whenExited().thenApply(exit -> Done.getInstance()), done -> done);
     }
 
     private void onMemberExit(ExitReason exit, @Nullable Throwable failure) {
         switch (exit) {
             case STOPPED -> {} // requested, or reported by onTerminated
-            case REMOVED -> exit(NodeExit.REMOVED, REMOVED);
+            case REMOVED -> onRemoved();
             case FAILED ->
                 exit(NodeExit.FAILED, failure == null ? "the member failed" : StartupException.reason(failure));
         }
@@ -354,7 +409,7 @@ public final class Node {
 
     /** Terminates the node after a failure or removal, unless it is already stopping. */
     private void exit(NodeExit exit, String reason) {
-        if (stopping) return;
+        if (stopping || mustRejoin.isDone()) return;
         stopping = true;
         host.onExit(exit, reason);
         system.terminate();

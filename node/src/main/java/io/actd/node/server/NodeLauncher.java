@@ -12,6 +12,7 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.TlsException;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
@@ -29,12 +30,18 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     Node launch(NodeConfig config) throws StartupException {
         var existing = supersededMarker(config);
         if (existing.isPresent()) {
-            return attempt(DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get()), true);
+            var joining = DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get());
+            if (config.bootstrap().managed().isEmpty()) return attempt(joining, true, List.of());
+            var urls = existing.get().peerUrls().values().stream()
+                    .flatMap(List::stream)
+                    .toList();
+            return rejoin(config, new RejoinException("its cluster was a duplicate", urls));
         }
         try {
-            return attempt(config, false);
+            return attempt(config, false, List.of());
         } catch (StartupException e) {
             if (supersededMarker(config).isPresent()) return launch(config);
+            if (e.getCause() instanceof RejoinException cause) return rejoin(config, cause);
             if (!e.isLogRollback() || config.bootstrap().forceNew() || !hasPeers(config)) throw e;
             if (!config.bootstrap().replaceLostDisks()) {
                 throw new StartupException(
@@ -45,15 +52,29 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
             log.atWarn()
                     .addKeyValue("reason", e.getMessage())
                     .log("this member's disk has lost data; rejoining the cluster with an empty disk");
-            return attempt(config, true);
+            return config.bootstrap().managed().isPresent()
+                    ? rejoin(config, new RejoinException("its disk has lost data", List.of()))
+                    : attempt(config, true, List.of());
+        }
+    }
+
+    /** Joins a managed cluster under a new member ID. A member that was drained exits as a removed one does. */
+    Node rejoin(NodeConfig config, RejoinException cause) throws StartupException {
+        log.atWarn().addKeyValue("reason", cause.getMessage()).log("rejoining the cluster under a new member ID");
+        try {
+            return attempt(config, true, cause.knownUrls());
+        } catch (StartupException e) {
+            if (e.getCause() instanceof RejoinException again) return rejoin(config, again);
+            if (e.isRemoval()) host.onExit(NodeExit.REMOVED, String.valueOf(e.getMessage()));
+            throw e;
         }
     }
 
     /** Starts a node, or releases everything and throws. With {@code rejoin}, ignores the data on disk. */
-    private Node attempt(NodeConfig config, boolean rejoin) throws StartupException {
+    private Node attempt(NodeConfig config, boolean rejoin, List<String> knownUrls) throws StartupException {
         var shutdownThread = new ShutdownThread();
         try {
-            return attempt(config, rejoin, shutdownThread);
+            return attempt(config, rejoin, knownUrls, shutdownThread);
         } catch (ConfigException | DiscoveryException | TlsException e) {
             shutdownThread.close().join();
             throw new StartupException(String.valueOf(e.getMessage()), e);
@@ -63,7 +84,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         }
     }
 
-    private Node attempt(NodeConfig given, boolean rejoin, ShutdownThread shutdownThread)
+    private Node attempt(NodeConfig given, boolean rejoin, List<String> knownUrls, ShutdownThread shutdownThread)
             throws StartupException, ConfigException, DiscoveryException, TlsException {
         checkPorts(given.urls());
         DataDir.prepare(given.dataDir());
@@ -76,11 +97,13 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var security = Security.open(config);
         security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
-        StartMode mode = wal.isPresent()
-                ? new StartMode.Restart(wal.get())
-                : new StartMode.Fresh(InitialCluster.of(config), rejoin);
+        StartMode mode;
+        var managed = config.bootstrap().managed();
+        if (wal.isPresent()) mode = new StartMode.Restart(wal.get());
+        else if (managed.isPresent()) mode = new StartMode.Managed(managed.get(), rejoin, knownUrls);
+        else mode = new StartMode.Fresh(InitialCluster.of(config), rejoin);
         var node = new Node(config, security, failpoints, host, shutdownThread);
-        node.startUp(mode, () -> launch(given));
+        node.startUp(mode, () -> launch(given), cause -> () -> rejoin(given, cause));
         return node;
     }
 
@@ -96,6 +119,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     }
 
     private static boolean hasPeers(NodeConfig config) {
+        if (config.bootstrap().managed().isPresent()) return true;
         try {
             return !InitialCluster.of(withDiscoveredMembers(config)).peerUrls().isEmpty();
         } catch (ConfigException | DiscoveryException e) {

@@ -17,11 +17,11 @@ final class NodeRestarter {
     }
 
     /**
-     * Runs {@code stopAndStart} on a new thread, unless the restart was cancelled. A failure is reported to the host
+     * Runs {@code stopAndStart} on a new thread, unless the restart was cancelled or has begun. A failure is reported to the host
      * process.
      */
     synchronized void begin(Callable<Node> stopAndStart) {
-        if (cancelled) return;
+        if (cancelled || thread != null) return;
         successor = new CompletableFuture<>();
         // Not a daemon: for a moment this is the member's only thread.
         thread = Thread.ofPlatform().name("actd-restart").daemon(false).start(() -> {
@@ -29,7 +29,8 @@ final class NodeRestarter {
             try {
                 started = stopAndStart.call();
             } catch (Throwable failure) {
-                if (!cancelled) host.onExit(NodeExit.FAILED, StartupException.reason(failure));
+                boolean reported = failure instanceof StartupException startup && startup.isRemoval();
+                if (!cancelled && !reported) host.onExit(NodeExit.FAILED, StartupException.reason(failure));
             } finally {
                 successor.complete(Optional.ofNullable(started));
             }

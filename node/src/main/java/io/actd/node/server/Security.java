@@ -144,6 +144,7 @@ record Security(
     static Set<String> memberHosts(NodeConfig config, @Nullable MemberApi member) {
         if (config.security().skipPeerHostCheck()) return Set.of();
         var hosts = new HashSet<String>();
+        config.bootstrap().managed().ifPresent(flags -> flags.discoveryUrls().forEach(url -> hosts.add(url.host())));
         config.bootstrap().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
         var members =
                 member == null ? List.<Member>of() : member.state().members().all();

@@ -1,5 +1,6 @@
 package io.actd.node.server;
 
+import io.actd.actors.member.MemberRemovedException;
 import io.actd.raft.LogRollbackException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,11 @@ public final class StartupException extends Exception {
         for (Throwable cause = this; cause != null; cause = cause.getCause())
             if (cause instanceof LogRollbackException) return true;
         return false;
+    }
+
+    /** Returns whether the member cannot start because it was removed for good. */
+    boolean isRemoval() {
+        return getCause() instanceof MemberRemovedException;
     }
 
     static StartupException because(Throwable failure) {

@@ -68,6 +68,15 @@ class SrvRecordsTest {
     }
 
     @Test
+    void discoveryUrlOfSrvRecords_givesTheirTargets() throws Exception {
+        try (var dns = new SrvServer(SERVICE, List.of(2381, 2380))) {
+            assertEquals(
+                    List.of("https://localhost:2380", "https://localhost:2381"),
+                    PeerDiscovery.resolve(Url.parseList("https://" + SERVICE + "._tcp.example.org:0")));
+        }
+    }
+
+    @Test
     void missingRecords_areReported() {
         var without = assertThrows(ConfigException.class, () -> initialMembers("blue", "http://127.0.0.1:9"));
         assertEquals("cannot find local etcd member \"me\" in SRV records", without.getMessage());

@@ -107,6 +107,12 @@ public final class ConfChanges {
                 requestId, type, member.getID(), MemberJson.context(MemberJson.Context.managed(member, 0, change)));
     }
 
+    /** Returns whether the entry was encoded by {@link #join} or {@link #managed}. */
+    public static boolean isManaged(byte[] data) {
+        var context = parse(data).getContext();
+        return !context.isEmpty() && MemberJson.context(context.toByteArray()).managed() != null;
+    }
+
     /** Returns whether the entry was encoded by {@link #replace}. */
     public static boolean isReplacement(byte[] data) {
         var context = parse(data).getContext();

@@ -1,0 +1,234 @@
+package io.actd.actors.bootstrap;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.state.cluster.ClusterTable;
+import io.actd.persistence.state.cluster.ManagedCommands;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.protocol.join.JoinRejection;
+import io.actd.protocol.join.JoinRejection.Kind;
+import io.actd.protocol.join.JoinRequest;
+import io.actd.protocol.join.ProcessFlags;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the {@link JoinRequest}s that reach a process with managed membership (ADR 8). Only the leader acts on them, because a
+ * follower may be cut off from a member that is alive. It proposes one change at a time, and only one that its applied state allows.
+ * The sender repeats its request until the cluster's description shows the change. Thread-safe; does not block.
+ */
+public final class JoinAcceptor {
+    private static final int MAX_URLS = 8;
+    private static final Pattern NAME = Pattern.compile("[^\\p{C}\\s,]{1," + ManagedCommands.MAX_NAME_LENGTH + "}");
+    private static final Pattern URL = Pattern.compile("(http|unix)s?://[^\\p{C},]{1,300}");
+
+    /** Election timeouts that a member gets to connect, after it was accepted or this process has started. */
+    private static final int CONNECT_TIMEOUTS = 10;
+
+    private final ProcessFlags flags;
+    private final Clock clock;
+    private final long connectNanos;
+    private final long startNanos;
+    /** When this process has last proposed a change of each member. */
+    private final Map<Long, Long> changedNanos = new HashMap<>();
+
+    private volatile boolean proposing;
+
+    /** Creates the acceptor of a process that starts now with these flags. */
+    public JoinAcceptor(ProcessFlags flags, Clock clock, Duration electionTimeout) {
+        this.flags = flags;
+        this.clock = clock;
+        this.connectNanos = CONNECT_TIMEOUTS * electionTimeout.toNanos();
+        this.startNanos = clock.nanoTime();
+    }
+
+    /** Returns what is wrong with the names or peer URLs, or null if they are valid. */
+    public static @Nullable String check(ProcessFlags process) {
+        if (!NAME.matcher(process.getName()).matches()
+                || !process.getInitialMembersList().stream().allMatch(NAME.asMatchPredicate()))
+            return "a member's name has 1 to " + ManagedCommands.MAX_NAME_LENGTH
+                    + " characters, without spaces and commas";
+        var urls = process.getPeerUrlsList();
+        return urls.isEmpty() || urls.size() > MAX_URLS || !urls.stream().allMatch(URL.asMatchPredicate())
+                ? "a member has 1 to " + MAX_URLS + " peer URLs of at most 300 characters"
+                : null;
+    }
+
+    /**
+     * Acts on the request, and returns the complete response.
+     *
+     * @param description the response of the {@link ClusterInfoService}
+     * @param member null until it serves clients
+     */
+    public synchronized ClusterInfoResponse respond(
+            ClusterInfoRequest request, ClusterInfoResponse description, @Nullable MemberApi member) {
+        var response = description.toBuilder().setFlags(flags);
+        if (!request.hasJoin() || member == null || !member.status().isLeader() || proposing) return response.build();
+        var rejection = handle(request.getJoin(), member);
+        if (rejection != null) response.setRejection(rejection);
+        return response.build();
+    }
+
+    private @Nullable JoinRejection handle(JoinRequest request, MemberApi leader) {
+        if (request.getIncarnation() != leader.disk().incarnation().id()
+                || !request.getFlags().getToken().equals(flags.getToken()))
+            return reject(Kind.TEMPORARY, "the leader belongs to another cluster");
+        var invalid = check(request.getFlags());
+        if (invalid != null) return reject(Kind.PERMANENT, invalid);
+        changedNanos.values().removeIf(nanos -> clock.nanoTime() - nanos >= connectNanos);
+        if (request.getDisk() == 0) return move(request, leader);
+        var table = leader.state().members();
+        if (table.disks().containsValue(request.getDisk())) return null;
+        if (table.wasRemoved(request.getDisk()) || table.find(request.getDisk()) != null)
+            return reject(Kind.DISK_USED, "this disk belonged to a member that was removed");
+        var unfit = checkFlags(request.getFlags(), table);
+        return unfit != null ? unfit : join(request.getFlags(), request.getDisk(), leader);
+    }
+
+    private static @Nullable JoinRejection checkFlags(ProcessFlags sender, ClusterTable table) {
+        if (table.managed().isDrained(sender.getName()))
+            return reject(
+                    Kind.DRAINED,
+                    "the member \"" + sender.getName()
+                            + "\" was drained; to let it join again, run \"actdctl cluster drain --cancel "
+                            + sender.getName() + "\"");
+        var version = table.version();
+        if (version != null && !supports(sender, version))
+            return reject(Kind.PERMANENT, "this release of actd is older than the cluster version " + version);
+        var managed = table.managed().get();
+        var given = settings(sender.getVoters(), sender.getLeaderZone());
+        var current = settings(
+                managed.getSettings().getVoters(), managed.getSettings().getLeaderZone());
+        var initial = settings(
+                managed.getInitialSettings().getVoters(),
+                managed.getInitialSettings().getLeaderZone());
+        return !managed.hasSettings() || given.equals(current) || given.equals(initial)
+                ? null
+                : reject(Kind.PERMANENT, "conflicting settings: the cluster has " + current + ", this member " + given);
+    }
+
+    private static boolean supports(ProcessFlags sender, ServerVersion version) {
+        try {
+            return ServerVersion.parse(sender.getServerVersion()).compareTo(version) >= 0;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Formats the settings on which all processes must agree. */
+    static String settings(int voters, String leaderZone) {
+        return "--voters=" + voters + (leaderZone.isEmpty() ? "" : " --leader-zone=" + leaderZone);
+    }
+
+    private @Nullable JoinRejection join(ProcessFlags sender, long disk, MemberApi leader) {
+        var table = leader.state().members();
+        var predecessors = table.all().stream()
+                .filter(other -> other.getName().equals(sender.getName()) || sharesUrl(other, sender))
+                .sorted(Comparator.comparing(other -> !other.getName().equals(sender.getName())))
+                .toList();
+        for (var other : predecessors) {
+            var alive = checkGone(other, leader);
+            if (alive != null) return alive;
+        }
+        // A voter whose address was reused may only be restarting elsewhere, so it keeps its grace period.
+        long lostId = predecessors.stream()
+                .limit(1)
+                .filter(other -> other.getName().equals(sender.getName())
+                        || !table.membership().isVoter(other.getID()))
+                .mapToLong(Member::getID)
+                .findFirst()
+                .orElse(0);
+        if (Objects.equals(table.disks().get(lostId), 0L)) return propose(leader, new MemberChange.Bind(lostId, disk));
+        if (lostId != 0 && !sender.getReplaceLostDisks())
+            return reject(
+                    Kind.PERMANENT,
+                    describe(predecessors.getFirst()) + " has another disk, and --replace-lost-disks is false");
+        if (!table.managed().isEnabled() && (lostId == 0 || ClusterInfoService.isReplacingOther(table, lostId)))
+            return reject(Kind.TEMPORARY, "the membership is manual until all members run with --voters");
+        for (var other : predecessors)
+            if (other.getID() != lostId && sharesUrl(other, sender)) return releaseUrls(other, sender, leader);
+        var replica = Member.newBuilder()
+                .setID(disk)
+                .setName(sender.getName())
+                .addAllPeerURLs(sender.getPeerUrlsList())
+                .setIsLearner(true)
+                .build();
+        if (!table.managed().isEnabled()) {
+            // The cluster version, which managed membership needs, may be waiting for the lost member.
+            changedNanos.put(disk, clock.nanoTime());
+            return propose(leader, new MemberChange.Replace(lostId, replica));
+        }
+        try {
+            table.checkJoin(replica, lostId);
+        } catch (RequestException e) {
+            return reject(Kind.TEMPORARY, String.valueOf(e.getMessage()));
+        }
+        return propose(leader, new MemberChange.Join(replica, lostId, clock.epochMillis()));
+    }
+
+    private @Nullable JoinRejection move(JoinRequest request, MemberApi leader) {
+        var sender = request.getFlags();
+        var table = leader.state().members();
+        var moved = table.find(request.getMemberId());
+        if (moved == null
+                || changedNanos.containsKey(moved.getID())
+                || Set.copyOf(moved.getPeerURLsList()).equals(Set.copyOf(sender.getPeerUrlsList()))) return null;
+        var alive = request.getHasLeader() ? null : checkGone(moved, leader);
+        if (alive != null) return alive;
+        for (var other : table.all()) {
+            if (other.getID() == moved.getID() || !sharesUrl(other, sender)) continue;
+            alive = checkGone(other, leader);
+            return alive != null ? alive : releaseUrls(other, sender, leader);
+        }
+        return propose(leader, new MemberChange.Update(moved.getID(), sender.getPeerUrlsList()));
+    }
+
+    private @Nullable JoinRejection checkGone(Member other, MemberApi leader) {
+        if (other.getID() == leader.memberId() || leader.connections().isConnected(other.getID()))
+            return reject(Kind.CONNECTED, describe(other) + " is connected, and has the same name or peer URL");
+        if (leader.connections().disconnects(other.getID()) > 0) return null;
+        return clock.nanoTime() - changedNanos.getOrDefault(other.getID(), startNanos) < connectNanos
+                ? reject(Kind.TEMPORARY, describe(other) + " has the same name or peer URL, and may still connect")
+                : null;
+    }
+
+    /** Takes the sender's URLs from a disconnected member, which reports its new ones if it returns. */
+    private @Nullable JoinRejection releaseUrls(Member other, ProcessFlags sender, MemberApi leader) {
+        var remaining = new ArrayList<>(other.getPeerURLsList());
+        remaining.removeAll(sender.getPeerUrlsList());
+        return propose(leader, new MemberChange.Update(other.getID(), remaining));
+    }
+
+    /** Returns null, for no rejection. */
+    private @Nullable JoinRejection propose(MemberApi leader, MemberChange change) {
+        proposing = true;
+        changedNanos.put(change.memberId(), clock.nanoTime());
+        leader.changeMembers(change, outcome -> proposing = false);
+        return null;
+    }
+
+    private static boolean sharesUrl(Member member, ProcessFlags process) {
+        return !Collections.disjoint(member.getPeerURLsList(), process.getPeerUrlsList());
+    }
+
+    private static String describe(Member member) {
+        return "the member \"" + member.getName() + "\" at " + String.join(",", member.getPeerURLsList());
+    }
+
+    private static JoinRejection reject(Kind kind, String reason) {
+        return JoinRejection.newBuilder().setKind(kind).setReason(reason).build();
+    }
+}
