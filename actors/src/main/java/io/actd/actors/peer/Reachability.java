@@ -43,6 +43,12 @@ public record Reachability(boolean joined, List<Peer> peers) {
         return find(memberId).map(Peer::zone).orElse("");
     }
 
+    /** Returns Pekko's status of that member, {@code Unreachable} or {@code Absent}. */
+    public String stateOf(long memberId) {
+        var state = find(memberId).map(Peer::state).orElse("Absent");
+        return isReachable(memberId) || state.equals("Absent") ? state : "Unreachable";
+    }
+
     private Optional<Peer> find(long memberId) {
         return peers.stream().filter(peer -> peer.memberId() == memberId).findAny();
     }

@@ -152,8 +152,10 @@ class AdmissionConformanceTest {
                 () -> Case.checkAll(cases, each -> {
                     var outcome = call(each, User.ADMIN, AlarmType.NONE);
                     // Only a running learner can be promoted, which DurabilityConformanceTest does.
-                    if (outcome.reply.succeeded() || outcome.reply.failedWith(EtcdError.LEARNER_NOT_READY))
-                        valid.put(each, outcome);
+                    // The applier rejects the commands of managed membership, after all checks of admission.
+                    if (outcome.reply.succeeded()
+                            || outcome.reply.failedWith(EtcdError.LEARNER_NOT_READY)
+                            || outcome.reply.failedWith(EtcdError.MEMBERSHIP_NOT_MANAGED)) valid.put(each, outcome);
                     else assertFalse(allValid, "must succeed for root, see Fixture.valueOf: " + outcome);
                 }),
                 () -> Case.checkAll(cases, each -> checkDenied(each, User.ANONYMOUS, valid.containsKey(each))),

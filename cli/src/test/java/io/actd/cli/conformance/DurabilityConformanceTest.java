@@ -39,9 +39,15 @@ import picocli.CommandLine;
 /** The effect of every write survives a restart, a snapshot transfer and both kinds of restore, and so does its request ID. */
 @Tag("slow")
 class DurabilityConformanceTest {
-    /** Their effects are not in the store, or the fixture's state already has them. */
-    private static final Set<String> WITHOUT_EFFECT =
-            Set.of("Authenticate", "LeaseKeepAlive", "MoveLeader", "AuthEnable", "MemberPromote");
+    /** Their effects are not in the store, the fixture's state already has them, or they need a managed cluster. */
+    private static final Set<String> WITHOUT_EFFECT = Set.of(
+            "Authenticate",
+            "LeaseKeepAlive",
+            "MoveLeader",
+            "AuthEnable",
+            "MemberPromote",
+            "MembershipSet",
+            "MemberDrain");
 
     @TempDir
     Path directory;

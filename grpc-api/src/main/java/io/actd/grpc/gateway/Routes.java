@@ -42,7 +42,7 @@ final class Routes {
                 "actdpb.Extension",
                 "actd",
                 "QuotaSet quota/set, QuotaList quota/list, LeaseList leases, ClusterStatus status, ReadLog log, "
-                        + "ClientActivity clients");
+                        + "ClientActivity clients, MembershipSet membership/set, MemberDrain member/drain");
         // Any other extension, such as RevisionAt, is at /v3/actd/revision-at.
         RpcMethods.of("actdpb.Extension").forEach((name, method) -> {
             if (!BY_PATH.containsValue(method))

@@ -3,7 +3,7 @@ import { html, useEffect, useRef } from './lib/preact.js';
 import uPlot from './lib/uplot.js';
 import { state } from './api.js';
 import { Badge, Card, Icon, PageHeader, Table } from './components.js';
-import { count, decimal, hexId, plural, size } from './format.js';
+import { count, decimal, duration, hexId, plural, size, time } from './format.js';
 
 const ALARMS = {
   NOSPACE: 'is out of space, so the cluster rejects writes that need more.',
@@ -11,6 +11,10 @@ const ALARMS = {
 };
 
 export const memberName = (status, id) => status.members.find(({ member }) => member.ID === id)?.member.name || hexId(id);
+
+/** Returns what is wrong with a member; empty if it is healthy. */
+const conditions = ({ managed }, { member, reachable, stopping, problem }) =>
+  [!reachable && 'Unreachable', stopping && 'Stopping', managed?.drained?.includes(member.name) && 'Draining', problem].filter(Boolean);
 
 /** Returns the tone and the sentence that sum up a ClusterStatus. */
 export function health(status) {
@@ -21,10 +25,14 @@ export function health(status) {
   if (!status.leader || up < quorum) {
     return { tone: 'bad', sentence: `${up < quorum ? 'No quorum' : 'No leader'}: ${reachable}, and a leader needs ${quorum}.` };
   }
-  const degraded = status.members.some(({ reachable }) => !reachable);
+  const degraded = status.members.some(each => conditions(status, each).length) || voters.length < status.managed?.settings.voters;
   const [tone, word] = status.alarms ? ['bad', 'Alarm'] : degraded ? ['warn', 'Degraded'] : ['good', 'Healthy'];
-  const margin = up === quorum ? 'no member may fail' : `${plural(up - quorum, 'member')} may still fail`;
-  return { tone, sentence: `${word}: ${memberName(status, status.leader)} leads, ${reachable}, and ${margin}.` };
+  const spare = voters.filter(({ reachable, stopping }) => reachable && !stopping).length - quorum;
+  const noun = status.managed ? 'voter' : 'member';
+  const margin = spare > 0 ? `${plural(spare, noun)} may still fail` : `no ${noun} may fail`;
+  const absent = status.members.filter(({ member, reachable }) => member.isLearner && !reachable).length;
+  const others = absent ? ` ${plural(absent, status.managed ? 'replica' : 'learner')} ${absent === 1 ? 'is' : 'are'} unreachable.` : '';
+  return { tone, sentence: `${word}: ${memberName(status, status.leader)} leads, ${reachable}, and ${margin}.${others}` };
 }
 
 /** The increase of a counter between two samples; NaN if the member has restarted. */
@@ -54,27 +62,52 @@ export function Overview() {
     <p id="health" class="card health ${tone}" role="status"><${Icon} name=${tone} />${sentence}</p>
     ${status.alarms?.map(({ memberID, alarm }) => html`
       <p class="notice bad"><b>${alarm}</b> ${memberName(status, memberID)} ${ALARMS[alarm]}</p>`)}
+    ${status.managed?.settings.paused && html`
+      <p id="paused" class="notice warn"><b>Paused</b> Failed voters are not replaced until you run <span class="mono">actdctl cluster resume</span>.</p>`}
     <${Members} status=${status} />
+    ${status.managed && html`<${Changes} ...${status.managed} />`}
     <h2 class="section">Member ${self}, since you opened the console</h2>
     <div class="charts">${CHARTS.map(chart => html`<${Chart} ...${chart} samples=${samples} />`)}</div>`;
 }
 
 function Members({ status }) {
   const newest = Math.max(...status.members.map(({ applied_index = 0 }) => applied_index));
-  const members = [...status.members].sort((a, b) => (a.member.name ?? '').localeCompare(b.member.name ?? ''));
+  const members = [...status.members].sort((a, b) => (a.member.name ?? '').localeCompare(b.member.name ?? '', 'en', { numeric: true }));
+  const zoned = members.some(({ zone }) => zone);
+  const [voter, learner] = status.managed ? ['Voter', 'Replica'] : ['Follower', 'Learner'];
+  const row = ({ member, reachable, version, applied_index, zone }, problems) => html`<tr>
+    <td><b>${member.name ?? 'not started'}</b> ${member.ID === status.header.member_id && html`<span class="muted">this one</span>`}</td>
+    <td>${member.ID === status.leader ? html`<${Badge} tone="accent">Leader<//>` : html`<${Badge}>${member.isLearner ? learner : voter}<//>`}</td>
+    ${zoned && html`<td>${zone ?? '–'}</td>`}
+    <td><i class="dot ${!reachable ? 'bad' : problems ? 'warn' : 'good'}" />${problems || 'Reachable'}</td>
+    <td class="number" title="Log entries not yet applied">${applied_index ? count(newest - applied_index) : '–'}</td>
+    <td>${version ?? '–'}</td>
+    <td class="mono muted">${hexId(member.ID)}</td>
+    <td class="mono muted">${member.clientURLs?.join(', ')}</td>
+  </tr>`;
   return html`<${Card} id="members">
-    <${Table} columns=${['Member', 'Role', 'State', '#Lag', 'Version', 'ID', 'Client URLs']}>
-      ${members.map(({ member, reachable, version, applied_index }) => html`<tr>
-        <td><b>${member.name ?? 'not started'}</b> ${member.ID === status.header.member_id && html`<span class="muted">this one</span>`}</td>
-        <td>${member.ID === status.leader ? html`<${Badge} tone="accent">Leader<//>` : html`<${Badge}>${member.isLearner ? 'Learner' : 'Follower'}<//>`}</td>
-        <td><i class="dot ${reachable ? 'good' : 'bad'}" />${reachable ? 'Reachable' : 'Unreachable'}</td>
-        <td class="number" title="Log entries not yet applied">${applied_index ? count(newest - applied_index) : '–'}</td>
-        <td>${version ?? '–'}</td>
-        <td class="mono muted">${hexId(member.ID)}</td>
-        <td class="mono muted">${member.clientURLs?.join(', ')}</td>
-      </tr>`)}
+    <${Table} columns=${['Member', 'Role', ...(zoned ? ['Zone'] : []), 'State', '#Lag', 'Version', 'ID', 'Client URLs']}>
+      ${members.map(each => row(each, conditions(status, each).join(', ')))}
     <//>
   <//>`;
+}
+
+function Changes({ settings: { voters, leader_zone, voter_grace_millis, replica_grace_millis }, events = [] }) {
+  const summary = `The leader keeps ${voters} voters${leader_zone ? ` and prefers to be in zone ${leader_zone}` : ''}.
+    It replaces a silent voter after ${duration(voter_grace_millis / 1000)}, and removes a silent replica after ${duration(replica_grace_millis / 1000)}.`;
+  return html`
+    <h2 class="section">Membership changes</h2>
+    <p id="membership-settings" class="muted">${summary}</p>
+    <${Card} id="membership-changes" tabindex="0">
+      <${Table} columns=${['Time', 'Change', 'Member', 'Reason']}>
+        ${events.toReversed().map(({ unix_millis, action = 'CONFIGURE', name, reason }) => html`<tr>
+          <td class="muted">${time(unix_millis)}</td>
+          <td><${Badge}>${action.toLowerCase().replace('_', ' ')}<//></td>
+          <td><b>${name}</b></td>
+          <td>${reason}</td>
+        </tr>`)}
+      <//>
+    <//>`;
 }
 
 function Chart({ title, format, value, note, whole, samples }) {

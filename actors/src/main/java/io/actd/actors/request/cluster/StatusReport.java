@@ -1,5 +1,8 @@
 package io.actd.actors.request.cluster;
 
+import com.google.common.collect.Lists;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Caller;
 import io.actd.actors.request.Procedure;
@@ -15,6 +18,7 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.MemberStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -94,15 +98,28 @@ public interface StatusReport extends Procedure {
         public CompletionStage<ClusterStatusResponse> execute(Call call) {
             return call.member()
                     .statuses()
-                    .thenApply(all ->
-                            withLocalState(ClusterStatusResponse.newBuilder().addAllMembers(all), call));
+                    .thenApply(all -> withLocalState(
+                            ClusterStatusResponse.newBuilder()
+                                    .addAllMembers(
+                                            Lists.transform(all, status -> withLocalView(status, call.member()))),
+                            call));
+        }
+
+        private static MemberStatus withLocalView(MemberStatus status, MemberApi self) {
+            long id = status.getMember().getID();
+            var result = status.toBuilder();
+            if (!StatusExchange.hasResponded(status))
+                result.setZone(self.state().members().managed().zoneOf(id));
+            var pekko = self.reachability();
+            if (pekko.joined()) result.setPekkoState(id == self.memberId() ? "Up" : pekko.stateOf(id));
+            return result.build();
         }
 
         private static ClusterStatusResponse withLocalState(ClusterStatusResponse.Builder response, Call call) {
             var settings = call.processor().settings();
             var state = call.member().state();
             if (state.members().managed().isEnabled())
-                response.setManaged(state.members().managed().get());
+                response.setManaged(state.members().managed().get().toBuilder().clearZones());
             var totals = call.processor().metrics().totals();
             return response.setHeader(call.state().header())
                     .setLeader(call.member().status().leader())
