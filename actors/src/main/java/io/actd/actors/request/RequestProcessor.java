@@ -360,11 +360,14 @@ public final class RequestProcessor {
         boolean decided =
                 members.version() != null && !members.all().stream().allMatch(each -> supports(each.getID(), feature));
         EtcdError.NOT_CAPABLE.throwIf(decided || pollsLeft == 0);
+        return delay(VERSION_POLL_INTERVAL).thenCompose(done -> awaitFeature(feature, pollsLeft - 1));
+    }
+
+    /** Returns a future that completes after this time. Dependent stages must not block. */
+    public CompletableFuture<Done> delay(Duration time) {
         var later = new CompletableFuture<Done>();
-        system.scheduler()
-                .scheduleOnce(
-                        VERSION_POLL_INTERVAL, () -> later.complete(Done.getInstance()), system.executionContext());
-        return later.thenCompose(done -> awaitFeature(feature, pollsLeft - 1));
+        system.scheduler().scheduleOnce(time, () -> later.complete(Done.getInstance()), system.executionContext());
+        return later;
     }
 
     private boolean supports(long memberId, Feature feature) {
