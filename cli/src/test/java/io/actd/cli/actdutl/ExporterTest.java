@@ -8,13 +8,17 @@ import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.state.CommandPayload;
+import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.raft.Entry;
+import io.actd.raft.Payload;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.net.URI;
@@ -31,6 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ExporterTest {
     private static String refusal(InternalRaftRequest.Builder command, boolean hasQuotas) {
         return Exporter.actdFeature(new Entry(1, 1, Entry.Type.NORMAL, CommandPayload.of(command.build())), hasQuotas);
+    }
+
+    private static String refusal(byte[] confChange) {
+        return Exporter.actdFeature(new Entry(1, 1, Entry.Type.CONF_CHANGE, Payload.of(confChange)), false);
     }
 
     private static InternalRaftRequest.Builder put() {
@@ -52,6 +60,18 @@ class ExporterTest {
         assertEquals("uses undo", refusal(put().clearPut().setUndo(UndoRequest.getDefaultInstance()), false));
         assertEquals(
                 "uses quota_set", refusal(put().clearPut().setQuotaSet(QuotaSetRequest.getDefaultInstance()), false));
+    }
+
+    @Test
+    void unappliedDemotion_isRefused() {
+        var event = MembershipEvent.newBuilder()
+                .setAction(MembershipEvent.Action.DEMOTE)
+                .setMemberId(2);
+        assertEquals(
+                "is a change of managed membership",
+                refusal(ConfChanges.managed(
+                        1, ManagedChange.newBuilder().setEvent(event).build())));
+        assertNull(refusal(ConfChanges.remove(1, 2)));
     }
 
     @Test
