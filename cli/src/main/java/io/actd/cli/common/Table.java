@@ -25,10 +25,7 @@ public final class Table {
     @Override
     public String toString() {
         int columns = rows.getFirst().size();
-        int[] widths = new int[columns];
-        for (var row : rows) {
-            for (int i = 0; i < columns; i++) widths[i] = Math.max(widths[i], length(row.get(i)));
-        }
+        int[] widths = widths();
         var text = new StringBuilder(line("┌", "┬", "┐", widths));
         for (int r = 0; r < rows.size(); r++) {
             var row = rows.get(r);
@@ -37,6 +34,29 @@ public final class Table {
             if (head) text.append(line("├", "┼", "┤", widths));
         }
         return text.append(line("└", "┴", "┘", widths)).toString();
+    }
+
+    /** Returns the table without a box, with left-aligned columns. */
+    public String toPlainString() {
+        int[] widths = widths();
+        return rows.stream()
+                .map(row -> joined(
+                                "",
+                                "  ",
+                                "",
+                                widths.length,
+                                i -> row.get(i) + " ".repeat(widths[i] - length(row.get(i))))
+                        .stripTrailing())
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private int[] widths() {
+        int columns = rows.getFirst().size();
+        int[] widths = new int[columns];
+        for (var row : rows) {
+            for (int i = 0; i < columns; i++) widths[i] = Math.max(widths[i], length(row.get(i)));
+        }
+        return widths;
     }
 
     private static String line(String left, String middle, String right, int[] widths) {

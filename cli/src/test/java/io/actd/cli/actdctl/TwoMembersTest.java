@@ -117,6 +117,10 @@ class TwoMembersTest {
     void noQuorum_namesTheMissingMember() {
         var missing = "db (" + id("db") + ") at " + url(db) + " is unreachable\n";
         loseQuorum();
+        var status = tool.run("cluster", "status");
+        assertEquals(1, status.exitCode());
+        assertTrue(status.out().startsWith("No quorum: 1 of 2 voters are reachable from m1"), status.out());
+
         var put = tool.run("put", "k", "v", "--command-timeout=200ms", "--dial-timeout=30s");
         assertEquals(1, put.exitCode());
         assertTrue(
