@@ -9,19 +9,44 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is down"
-          description: "The cluster stays available as long as a majority of its members is up."
+          description: "The cluster stays available as long as a majority of its voters is up."
       - alert: ActdNoQuorum
-        expr: sum by (job) (up{job="actd"}) < (count by (job) (up{job="actd"}) + 1) / 2
+        # Counting the members that are up would count replicas too.
+        expr: count by (job) (up{job="actd"}) unless max by (job) (etcd_server_has_leader{job="actd"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The cluster has lost its quorum and cannot accept writes"
       - alert: ActdNoLeader
-        expr: etcd_server_has_leader{job="actd"} == 0
+        expr: etcd_server_has_leader{job="actd"} == 0 and etcd_server_is_learner{job="actd"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader"
+      - alert: ActdReplicaNoLeader
+        expr: etcd_server_has_leader{job="actd"} == 0 and etcd_server_is_learner{job="actd"} == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "The replica or learner {{ $labels.instance }} has no leader"
+      - alert: ActdTooFewVoters
+        expr: max by (job) (actd_cluster_voters_connected{job="actd"}) < max by (job) (actd_cluster_voters_wanted{job="actd"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only {{ $value }} voters are connected, and no replica has taken the missing vote"
+          description: "Start another member, and check actdctl cluster status."
+      - alert: ActdVoterReplaced
+        expr: max by (job) (increase(actd_cluster_changes_total{job="actd",action="demote",cause="silent"}[15m])) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "A silent voter has lost its vote to a replica"
+      - alert: ActdMembershipPaused
+        expr: max by (job) (actd_cluster_paused{job="actd"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Managed membership is paused, so failed voters are not replaced"
       - alert: ActdLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total{job="actd"}[15m]) > 4
         labels: {severity: warning}

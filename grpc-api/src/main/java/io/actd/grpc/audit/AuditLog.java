@@ -8,6 +8,7 @@ import io.actd.actors.request.Caller;
 import io.actd.actors.request.GrpcStatus;
 import io.actd.persistence.operation.Operation.AuditKind;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.extension.MembershipEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one line of JSON for each request when it completes. */
+/** Writes one line of JSON for each request when it completes, and for each change of managed membership. */
 public final class AuditLog implements Auditor {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -63,6 +64,28 @@ public final class AuditLog implements Auditor {
     public Entry begin(MethodDescriptor method, Message request, Caller caller, @Nullable String user) {
         return new PendingEntry(
                 methodInfos.computeIfAbsent(method, MethodInfo::of), request, caller, user, System.nanoTime());
+    }
+
+    /** Records a change that this member has applied, if the kind {@code admin} is recorded. Does not block. */
+    public void membershipChanged(MembershipEvent event) {
+        if (!records(AuditKind.ADMIN)) return;
+        try (var line = new AuditRecord()) {
+            var json = line.json;
+            json.writeStartObject();
+            json.writeStringField("ts", TIME.format(Instant.now()));
+            json.writeObjectFieldStart("membership");
+            json.writeNumberField("version", event.getVersion());
+            json.writeStringField("action", event.getAction().name().toLowerCase(Locale.ROOT));
+            json.writeStringField("cause", event.getCause().name().toLowerCase(Locale.ROOT));
+            if (!event.getName().isEmpty()) line.writeField("name", event.getName());
+            if (event.getMemberId() != 0) json.writeStringField("id", Long.toHexString(event.getMemberId()));
+            line.writeField("reason", event.getReason());
+            json.writeEndObject();
+            json.writeEndObject();
+            line.writeTo(config.sink());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private final class PendingEntry implements Entry {

@@ -69,7 +69,15 @@ final class AuditedFields {
             "targetID",
             "alarm",
             "action",
-            "version");
+            "version",
+            // managed membership
+            "settings",
+            "voters",
+            "leader_zone",
+            "voter_grace_millis",
+            "replica_grace_millis",
+            "paused",
+            "cancel");
 
     private static final ByteString MAX_BYTE = ByteString.copyFrom(new byte[] {-1});
 
@@ -112,7 +120,8 @@ final class AuditedFields {
 
     private static boolean isSet(Message message, FieldDescriptor field) {
         if (field.isRepeated()) return message.getRepeatedFieldCount(field) > 0;
-        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) return message.hasField(field);
+        boolean optional = field.hasPresence() && field.getRealContainingOneof() == null;
+        if (optional || field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) return message.hasField(field);
         return !message.getField(field).equals(field.getDefaultValue());
     }
 

@@ -5,6 +5,8 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.mvcc.OperationCounters;
 import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.protocol.extension.MembershipSettings;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
@@ -32,6 +34,7 @@ final class MemberGauges {
                 .forEach((gate, on) ->
                         gates.with(gate.name(), gate.stage().name()).set(on ? 1 : 0));
         registerRaftGauges();
+        registerMembershipGauges();
         registerStoreGauges();
         registerRequestIdGauges();
     }
@@ -51,6 +54,44 @@ final class MemberGauges {
         registerGauge("etcd_server_proposals_applied_total", "Applied index.", m -> m.state()
                 .appliedIndex());
         registerGauge("etcd_server_proposals_pending", "Proposals waiting for commit.", MemberApi::pendingProposals);
+    }
+
+    private void registerMembershipGauges() {
+        registerGauge(
+                "actd_cluster_voters",
+                "Voters.",
+                m -> m.state().membership().voters().size());
+        registerGauge(
+                "actd_cluster_voters_connected",
+                "Voters that this member is, or is connected to.",
+                m -> connected(m, m.state().membership().voters()));
+        registerGauge("actd_cluster_voters_wanted", "Wanted voters; 0 if the membership is manual.", m -> settings(m)
+                .getVoters());
+        registerGauge("actd_cluster_replicas", "Replicas.", m -> replicas(m).size());
+        registerGauge(
+                "actd_cluster_replicas_connected",
+                "Replicas that this member is, or is connected to.",
+                m -> connected(m, replicas(m)));
+        registerGauge(
+                "actd_cluster_paused",
+                "Whether managed membership is paused.",
+                m -> settings(m).getPaused() ? 1 : 0);
+    }
+
+    private static MembershipSettings settings(MemberApi member) {
+        return member.state().members().managed().get().getSettings();
+    }
+
+    private static Set<Long> replicas(MemberApi member) {
+        return member.state().members().managed().isEnabled()
+                ? member.state().membership().learners()
+                : Set.of();
+    }
+
+    private static long connected(MemberApi member, Set<Long> ids) {
+        return ids.stream()
+                .filter(id -> id == member.memberId() || member.connections().isConnected(id))
+                .count();
     }
 
     private void registerRequestIdGauges() {

@@ -7,6 +7,7 @@ import io.actd.actors.api.SnapshotMetrics;
 import io.actd.actors.request.RequestMetrics;
 import io.actd.node.tracing.Tracing;
 import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.protocol.extension.MembershipEvent;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
@@ -14,7 +15,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +77,9 @@ final class MemberMeters implements MemberMetrics {
     private final SnapshotMeters snapshots;
     private final Duration slowApply;
     private final @Nullable Tracing tracing;
+    private final MetricFamily<CounterDataPoint> membershipChanges;
+
+    volatile Consumer<MembershipEvent> membershipListener = event -> {};
 
     /**
      * @param slowApply applies that take longer are counted and logged (spec OP-91)
@@ -146,6 +152,9 @@ final class MemberMeters implements MemberMetrics {
                 registry.counters("etcd_server_learner_promote_failures", "Failed learner promotions.", "Reason");
         slowApplies = registry.counter("etcd_server_slow_apply_total", "Applies that took too long.");
         snapshots = new SnapshotMeters(registry);
+        membershipChanges =
+                registry.counters("actd_cluster_changes_total", "Changes of managed membership.", "action", "cause");
+        membershipChanges.with("demote", "silent"); // an alert must see its first increase
     }
 
     /** Completes the API layer's figures with the member's. */
@@ -307,6 +316,16 @@ final class MemberMeters implements MemberMetrics {
     @Override
     public void learnerNotPromoted(String reason) {
         failedPromotions.with(reason).inc();
+    }
+
+    @Override
+    public void membershipChanged(MembershipEvent event) {
+        membershipChanges
+                .with(
+                        event.getAction().name().toLowerCase(Locale.ROOT),
+                        event.getCause().name().toLowerCase(Locale.ROOT))
+                .inc();
+        membershipListener.accept(event);
     }
 
     @Override

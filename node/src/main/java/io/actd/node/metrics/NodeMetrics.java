@@ -9,9 +9,11 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogOutput;
 import io.actd.node.tracing.Tracing;
+import io.actd.protocol.extension.MembershipEvent;
 import io.actd.registry.dns.DnsMetrics;
 import io.actd.registry.health.CheckMetrics;
 import java.lang.management.ManagementFactory;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,11 @@ public final class NodeMetrics {
     /** Registers the counter of dropped audit log lines. */
     public void bindAuditLog(DoubleSupplier dropped) {
         registry.counter("actd_audit_dropped_total", "Audit log lines dropped.", dropped);
+    }
+
+    /** Passes each counted change of managed membership on to the only listener, which must not block. */
+    public void onMembershipChanged(Consumer<MembershipEvent> listener) {
+        member.membershipListener = listener;
     }
 
     /** Registers the gauges of queues and clients. Call it at most once. */

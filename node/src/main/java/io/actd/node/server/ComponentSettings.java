@@ -71,7 +71,7 @@ final class ComponentSettings {
                 audit(config, security));
     }
 
-    private static @Nullable AuditConfig audit(NodeConfig config, Security security) {
+    static @Nullable AuditConfig audit(NodeConfig config, Security security) {
         var settings = config.security().audit().orElse(null);
         return settings == null
                 ? null

@@ -13,6 +13,7 @@ import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
+import io.actd.grpc.audit.AuditLog;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
@@ -105,6 +106,8 @@ public final class Node {
         shutdownThread.onClose(network::close);
         shutdownThread.onClose(cluster::close);
         security.audit().ifPresent(audit -> metrics.bindAuditLog(audit::dropped));
+        var audited = ComponentSettings.audit(config, security);
+        if (audited != null) metrics.onMembershipChanged(new AuditLog(audited)::membershipChanged);
         this.system = systems.create(Guardian.create(this::member), PeerConfig.withoutCluster());
         this.listeners = new Listeners(system, config, metrics, security);
         this.duplicateBootstrap = new DuplicateBootstrapMonitor(
