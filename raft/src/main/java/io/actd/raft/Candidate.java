@@ -106,10 +106,10 @@ final class Candidate implements Role {
         if (response.preVote()) {
             return this; // belongs to the pre-vote that preceded this election
         }
-        if (!response.granted() && !votes.hasVoted(response.from())) {
+        if (state.config().preVote() && !response.granted() && !votes.hasVoted(response.from())) {
             // A denial usually means a split vote: the voter has voted for itself and was denied by this member.
             // Neither needs to wait for a full election timeout. The next pre-vote round cannot split, so it picks one
-            // of them.
+            // of them. Without pre-votes, quick retries from a short log would keep resetting the timers of the others.
             electionTimeoutTicks = Math.min(electionTimeoutTicks, elapsedTicks + state.randomRetryTicks());
         }
         votes.record(response.from(), response.granted());

@@ -179,11 +179,11 @@ class ElectionTest {
     // Not in the paper: a denial indicates a split vote, so the next attempt starts early.
     @Test
     void voteDenied_retriesWithinHalfAnElectionTimeout() {
-        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
-                .on(new Event.Campaign());
+        var node = SingleNodeFixture.inTerm(0).on(new Event.Campaign());
+        node.receive(new RequestVoteResponse(2, 1, 1, true, true));
         node.receive(new RequestVoteResponse(2, 1, 1, false, false)).tick(5);
-        assertEquals(2, node.raft.currentTerm());
-        assertEquals(RoleName.CANDIDATE, node.raft.role());
+        assertEquals(2, node.lastSent(RequestVote.class).term());
+        assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
     }
 
     // §5.1: servers retry RPCs if they do not receive a response in a timely manner.
@@ -401,5 +401,16 @@ class ElectionTest {
         var node = SingleNodeFixture.inTerm(5).receive(new Message.Heartbeat(2, 1, 4, 0, 0));
         assertEquals(5, node.lastSent(AppendEntriesResponse.class).term());
         assertNotEquals(2, node.raft.leader());
+    }
+
+    @Test
+    void shortLogCampaignsWithoutPreVote_doesNotStarveTheOtherVoter() {
+        var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);
+        group.isolate(3);
+        group.propose(1, "a").heal();
+        group.isolate(1);
+        group.restart(2);
+        group.elect(3).tickAll(200);
+        assertEquals(RoleName.LEADER, group.raft(2).role());
     }
 }
