@@ -22,8 +22,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
 
     /** The version of this build. */
-    public static final ServerVersion CURRENT =
-            new ServerVersion(3, 7, Feature.latest().level(), Feature.latest().since());
+    public static final ServerVersion CURRENT = of(Feature.latest());
 
     private static final Pattern TEXT =
             Pattern.compile("(\\d{1,4})\\.(\\d{1,4})(?:\\.[^+]*)?(?:\\+(\\d{1,4})\\.actd-(.+)|\\+.*)?");
@@ -49,6 +48,11 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         var level = matcher.group(3);
         if (level == null) return new ServerVersion(major, minor);
         return new ServerVersion(major, minor, Integer.parseInt(level), Objects.requireNonNull(matcher.group(4)));
+    }
+
+    /** Returns the first version that has the feature. */
+    public static ServerVersion of(Feature feature) {
+        return new ServerVersion(3, 7, feature.level(), feature.since());
     }
 
     /** Whether a server of this version supports the feature. */

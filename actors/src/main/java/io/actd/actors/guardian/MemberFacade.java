@@ -142,8 +142,8 @@ final class MemberFacade implements MemberApi {
         return reachability;
     }
 
-    void reportStopping() {
-        actors().statuses().reportStopping();
+    void reportStopping(boolean awaitsHandover) {
+        actors().statuses().reportStopping(awaitsHandover);
     }
 
     void onSpaceChecked(@Nullable SpaceShortage found) {

@@ -80,15 +80,16 @@ final class MemberShutdown {
     }
 
     Behavior<Member.Command> onPrepareStop(Member.PrepareStop prepare) {
-        facade.reportStopping();
+        facade.reportStopping(false);
         if (!facade.state().members().managed().isEnabled()) return handOverLeadership(prepare);
         context.watchWith(
-                context.spawnAnonymous(VoteHandover.create(facade, electionTimeout)),
+                context.spawnAnonymous(VoteHandover.create(facade, electionTimeout, () -> facade.reportStopping(true))),
                 new Member.VoteHandoverEnded(prepare));
         return Behaviors.same();
     }
 
     Behavior<Member.Command> handOverLeadership(Member.PrepareStop prepare) {
+        facade.reportStopping(false);
         var ended = new Member.StopPrepared(prepare.replyTo());
         boolean started = startHandover(ended);
         prepared = true;

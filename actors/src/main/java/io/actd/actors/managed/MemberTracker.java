@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Measures, during one term of this leader, for how long each member has been silent, stable or stopping. Not thread-safe. */
+/** Measures, during one term of this leader, for how long each member has been silent or stable. Not thread-safe. */
 final class MemberTracker {
     /** A member is silent after this many election timeouts without a Raft response. */
     private static final int SILENCE_TIMEOUTS = 2;
@@ -33,12 +33,10 @@ final class MemberTracker {
     private static final class Times {
         long responsiveNanos;
         long unstableNanos;
-        long runningNanos;
 
         Times(long nanos) {
             responsiveNanos = nanos;
             unstableNanos = nanos;
-            runningNanos = nanos;
         }
     }
 
@@ -114,17 +112,17 @@ final class MemberTracker {
         boolean silent = sinceResponse > SILENCE_TIMEOUTS * electionTimeout.toNanos();
         boolean reported = StatusExchange.hasResponded(status);
         boolean unfit = status.getStopping() || !status.getProblem().isEmpty() || !status.getManaged();
-        if (silent || !status.getReachable() || (reported && unfit)) seen.unstableNanos = now;
-        if (silent || (reported && !status.getStopping())) seen.runningNanos = now;
+        boolean down = silent || !status.getReachable();
+        if (down || (reported && unfit)) seen.unstableNanos = now;
 
         var flags = EnumSet.noneOf(Flag.class);
         if (membership.isVoter(id)) flags.add(Flag.VOTER);
         if (reported && !silent) flags.add(Flag.RESPONDING);
+        if (down) flags.add(Flag.DOWN);
         if (caughtUp) flags.add(Flag.CAUGHT_UP);
         if (status.getAppliedIndex() >= membershipIndex) flags.add(Flag.KNOWS_MEMBERSHIP);
         if (status.getStopping()) flags.add(Flag.STOPPING);
-        if (status.getStopping() && now - seen.runningNanos >= electionTimeout.toNanos())
-            flags.add(Flag.WAITING_TO_STOP);
+        if (status.getAwaitsHandover()) flags.add(Flag.WAITING_TO_STOP);
         if (managed.getDrainedList().contains(name)) flags.add(Flag.DRAINING);
         if (member.reachability().isReachable(id)) flags.add(Flag.REACHABLE);
         if (member.reachability().isOutdated(id)) flags.add(Flag.OUTDATED);

@@ -16,12 +16,14 @@ record MemberView(long id, String name, String zone, Set<Flag> flags, Duration s
         VOTER,
         /** It has responded to Raft recently, and to the latest request for its status. */
         RESPONDING,
+        /** It is silent, or has closed its connections. A member that is only slow is neither responding nor down. */
+        DOWN,
         /** Its log and its store have all entries that were committed an election timeout ago. */
         CAUGHT_UP,
         /** It has applied the latest membership change. */
         KNOWS_MEMBERSHIP,
         STOPPING,
-        /** It has been stopping for so long that it evidently waits for votes to move. */
+        /** It keeps running until votes have moved. Any other stopping member may exit at any moment. */
         WAITING_TO_STOP,
         DRAINING,
         /** Pekko Cluster knows it, and no node reports it as unreachable. This is only advice. */

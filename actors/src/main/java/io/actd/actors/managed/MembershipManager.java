@@ -21,6 +21,7 @@ import io.actd.protocol.extension.MembershipEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -150,12 +151,15 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
             MembershipPolicy.decide(view).ifPresent(decision -> execute(decision, polled));
     }
 
-    /** The membership becomes managed, or manual again, once the flags of all members say so. */
+    /** The membership becomes managed once the flags of all live members say so, and manual again once those of all members do. */
     private Optional<ManagedUpdate.Builder> modeUpdate(Polled polled) {
         boolean enabled = polled.managed().hasSettings();
-        if (!polled.statuses().stream()
-                .allMatch(status -> StatusExchange.hasResponded(status) && status.getManaged() != enabled))
-            return Optional.empty();
+        boolean skipsAbsent =
+                !enabled && polled.tracker().hasHeardAll(); // or a member that dies at once would never be replaced
+        Predicate<MemberStatus> agrees = status -> StatusExchange.hasResponded(status)
+                ? status.getManaged() != enabled
+                : skipsAbsent && !status.getReachable();
+        if (!polled.statuses().stream().allMatch(agrees)) return Optional.empty();
         var settings = config.reconfiguration().managed();
         return Optional.of(
                 settings == null

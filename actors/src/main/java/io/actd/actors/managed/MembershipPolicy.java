@@ -1,6 +1,7 @@
 package io.actd.actors.managed;
 
 import static io.actd.actors.managed.MemberView.Flag.CAUGHT_UP;
+import static io.actd.actors.managed.MemberView.Flag.DOWN;
 import static io.actd.actors.managed.MemberView.Flag.DRAINING;
 import static io.actd.actors.managed.MemberView.Flag.KNOWS_MEMBERSHIP;
 import static io.actd.actors.managed.MemberView.Flag.OUTDATED;
@@ -102,9 +103,11 @@ final class MembershipPolicy {
     }
 
     private Optional<Decision> replaceSilentVoter() {
-        if (standbys.isEmpty()) return Optional.empty();
+        // Until the promotion, the remaining voters must keep running.
+        var remaining = voters.stream().filter(voter -> voter.isAvailable() || voter.is(WAITING_TO_STOP));
+        if (standbys.isEmpty() || remaining.count() <= (voters.size() - 1) / 2) return Optional.empty();
         return voters.stream()
-                .filter(voter -> !voter.is(RESPONDING))
+                .filter(voter -> voter.is(DOWN))
                 .sorted(Comparator.comparing(MemberView::silent).reversed())
                 .flatMap(voter -> demoteIfDue(voter).stream())
                 .findFirst();

@@ -36,26 +36,34 @@ public final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Co
     private final TimerScheduler<Command> timers;
     private final MemberApi member;
     private final Duration interval;
+    private final Runnable requestHandover;
     private int rounds;
+    private int failedRounds;
 
     private VoteHandover(
-            ActorContext<Command> context, TimerScheduler<Command> timers, MemberApi member, Duration interval) {
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            MemberApi member,
+            Duration interval,
+            Runnable requestHandover) {
         super(context);
         context.setLoggerName(VoteHandover.class); // otherwise the logger is named after the timer scheduler
         this.timers = timers;
         this.member = member;
         this.interval = interval;
+        this.requestHandover = requestHandover;
     }
 
-    /** Creates the behavior. */
-    public static Behavior<Command> create(MemberApi member, Duration electionTimeout) {
+    /** Creates the behavior, which runs {@code requestHandover} if the leader is to move votes. */
+    public static Behavior<Command> create(MemberApi member, Duration electionTimeout, Runnable requestHandover) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startSingleTimer(Timer.GIVE_UP, TIMEOUT);
             return new VoteHandover(
                             context,
                             timers,
                             member,
-                            electionTimeout.dividedBy(MembershipManager.ROUNDS_PER_ELECTION_TIMEOUT))
+                            electionTimeout.dividedBy(MembershipManager.ROUNDS_PER_ELECTION_TIMEOUT),
+                            requestHandover)
                     .poll();
         }));
     }
@@ -96,8 +104,11 @@ public final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Co
         if (settings.getPaused()) return giveUp("managed membership is paused");
         if (voters.size() < membership.quorum() || staying <= settings.getVoters() / 2)
             return giveUp("too few other members are running");
-        if (rounds == 2)
+        // Not at once: a peer may only have been slow to respond, or the whole cluster may be about to stop.
+        if (++failedRounds == MembershipManager.ROUNDS_PER_ELECTION_TIMEOUT) {
             getContext().getLog().info("the quorum needs this member; waiting for votes to move before it stops");
+            requestHandover.run();
+        }
         timers.startSingleTimer(Timer.POLL, interval);
         return this;
     }

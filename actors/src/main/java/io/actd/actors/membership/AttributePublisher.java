@@ -3,6 +3,7 @@ package io.actd.actors.membership;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -189,6 +190,9 @@ public final class AttributePublisher extends AbstractMatchingBehavior<Attribute
         }
         // Connected members report their version within half an election timeout; the rest may never start.
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
+        // Members that have bootstrapped a managed cluster support it, even if one fails before it says so.
+        if (current == null && config.reconfiguration().managed() != null)
+            known.replaceAll(version -> version == null ? ServerVersion.of(Feature.MANAGED_MEMBERSHIP) : version);
         var decided = ClusterVersionPolicy.of(current, known);
         if (decided != null) setVersion(decided, current == null);
     }

@@ -27,6 +27,7 @@ public final class StatusExchange {
     private final ActorSystem<?> system;
     private final ConcurrentHashMap<Long, CompletableFuture<MemberStatus>> pending = new ConcurrentHashMap<>();
     private volatile boolean stopping;
+    private volatile boolean awaitsHandover;
 
     /** Creates an exchange whose timeouts and callbacks run in {@code system}. */
     public StatusExchange(
@@ -70,8 +71,9 @@ public final class StatusExchange {
         return !status.getVersion().isEmpty();
     }
 
-    /** Reports from now on that this member is shutting down. */
-    public void reportStopping() {
+    /** Reports from now on that this member is shutting down, and whether it waits for votes to move first. */
+    public void reportStopping(boolean waits) {
+        awaitsHandover = waits;
         stopping = true;
     }
 
@@ -81,6 +83,7 @@ public final class StatusExchange {
                 .setAppliedIndex(member.state().appliedIndex())
                 .setZone(config.zone())
                 .setStopping(stopping)
+                .setAwaitsHandover(awaitsHandover)
                 .setProblem(problem())
                 .setManaged(config.managed() != null)
                 .build();

@@ -87,6 +87,7 @@ final class MessageCodec {
                         .setAppliedIndex(m.status().getAppliedIndex())
                         .setZone(m.status().getZone())
                         .setStopping(m.status().getStopping())
+                        .setAwaitsHandover(m.status().getAwaitsHandover())
                         .setProblem(m.status().getProblem())
                         .setManaged(m.status().getManaged());
             case PeerMessage.Leaving m -> out.setLeaving(EMPTY);
@@ -275,6 +276,7 @@ final class MessageCodec {
                         .setAppliedIndex(m.getAppliedIndex())
                         .setZone(m.getZone())
                         .setStopping(m.getStopping())
+                        .setAwaitsHandover(m.getAwaitsHandover())
                         .setProblem(m.getProblem())
                         .setManaged(m.getManaged());
                 yield new PeerMessage.StatusResponse(from, to, status.build());

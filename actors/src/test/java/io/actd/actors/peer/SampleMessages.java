@@ -71,6 +71,7 @@ final class SampleMessages {
                                 .setAppliedIndex(9)
                                 .setZone("a")
                                 .setStopping(true)
+                                .setAwaitsHandover(true)
                                 .setProblem("p")
                                 .setManaged(true)
                                 .build()),
