@@ -88,9 +88,10 @@ class StartIT {
         joined.awaitReady();
         Await.until("ready", TIMEOUT, () -> status(url + "/readyz").equals("ok\n200"));
         Await.until("ready", TIMEOUT, () -> status(management + "/ready").equals("OK200"));
-        // The member with the lowest id decides the members of the Pekko cluster, and it may be the one not started.
         var self = "\"selfNode\":\"pekko://actd@127.0.0.1:" + first.peerPort() + "\"";
-        assertTrue(fetch(management + "/cluster/members").out().contains(self));
+        Await.until("Pekko Cluster", TIMEOUT, () -> fetch(management + "/cluster/members")
+                .out()
+                .contains(self));
         Await.until("healthy", TIMEOUT, () -> status(url + "/health").equals(HEALTHY));
 
         // After losing its majority again the member is alive, but not ready (spec OP-73, OP-74).

@@ -78,8 +78,6 @@ class PeerAddressesTest {
     @Test
     @Tag("slow")
     void tlsRestartWithoutInitialFlags_servesAndCanBeJoined() throws Exception {
-        // On a busy host, the new member would otherwise form a separate Pekko cluster.
-        overrides = ConfigFactory.parseString("pekko.cluster.seed-node-timeout = 30 s");
         issueCertificates("127.0.0.1", "127.0.0.1");
         bootstrap(url("https", 0));
         nodes.remove(0).stop();
@@ -161,13 +159,19 @@ class PeerAddressesTest {
 
     @Test
     @Tag("slow")
-    void arteryCannotBind_theClusterServes() throws Exception {
+    void arteryCannotBind_theClusterServesAndArteryStartsLater() throws Exception {
+        var management = "http://127.0.0.1:" + Ports.free();
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             overrides = ConfigFactory.parseMap(Map.of("pekko.remote.artery.bind.port", taken.getLocalPort()));
-            flags(0).put("listen-management-urls", "http://127.0.0.1:" + Ports.free());
-            bootstrap(url("http", 0), url("http", 1));
+            flags(0).put("listen-management-urls", management);
+            bootstrap(url("http", 0));
+            overrides = ConfigFactory.empty();
+            add(1, url("http", 1), 0);
             put(1);
+            assertEquals(200, get(management + "/alive").statusCode());
+            assertEquals(503, get(management + "/cluster/members").statusCode());
         }
+        awaitInPekkoCluster(management, 1);
     }
 
     @Test

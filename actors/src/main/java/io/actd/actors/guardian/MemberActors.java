@@ -232,6 +232,7 @@ final class MemberActors {
     private void onStatus(RaftStatus status) {
         var before = facade.status();
         facade.publish(status);
+        if (before.leader() != status.leader()) peers.leader(status.leader());
         if (before.leader() != status.leader() || before.role() != status.role())
             guardian.tell(new Member.RoleChanged(status));
     }

@@ -8,6 +8,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.ByteOrder;
+import java.nio.channels.ClosedChannelException;
 
 /**
  * Forwards Pekko Cluster's connections from the peer port to Artery, which listens on loopback. Artery buffers a frame of any length on
@@ -17,8 +18,8 @@ final class ArteryRelay {
     /** A magic number and a stream ID. Each frame then begins with its length in four bytes, little-endian. */
     static final int PREFACE_BYTES = 5;
 
-    /** Each other member opens two. */
-    static final int MAX_CONNECTIONS = 32;
+    /** Each of 32 members opens two, and those of its previous actor system may linger. */
+    static final int MAX_CONNECTIONS = 128;
 
     /** Artery's {@code maximum-frame-size} in {@code peer.conf}. */
     static final int MAX_FRAME_BYTES = 64 << 10;
@@ -41,14 +42,17 @@ final class ArteryRelay {
         return firstBytes == AKKA || firstBytes == PEKK;
     }
 
-    /** Whether Artery has started. */
+    /** Whether Artery runs. */
     boolean isReady() {
-        return cluster.started().isDone();
+        return cluster.current().isPresent();
     }
 
-    /** Opens a connection to Artery that closes together with the inbound one. Blocks. Requires {@link #isReady}. */
+    /** Opens a connection to Artery that closes together with the inbound one. Blocks. */
     Channel connect(Channel inbound, byte[] preface) throws IOException, InterruptedException {
-        var config = cluster.started().join().settings().config();
+        var config = cluster.current()
+                .orElseThrow(ClosedChannelException::new)
+                .settings()
+                .config();
         var artery = io.connect(PeerConfig.arteryBindAddress(config));
         inbound.closeFuture().addListener(closed -> artery.close());
         artery.closeFuture().addListener(closed -> inbound.close());

@@ -13,6 +13,9 @@ import java.util.Optional;
  * depend on addresses are in {@code peer.conf}. The actor systems of all members must have the same name.
  */
 public final class PeerConfig {
+    /** The prefix of the role that names a node's zone. */
+    static final String ZONE_ROLE = "zone-";
+
     private static final String ARTERY = "pekko.remote.artery.";
 
     private PeerConfig() {}
@@ -45,6 +48,17 @@ public final class PeerConfig {
     /** Settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a TLS handshake. */
     public static Config withSecret() {
         return ConfigFactory.parseMap(Map.of(ARTERY + "transport", "tls-tcp"));
+    }
+
+    /**
+     * Settings for what gossip says about this member.
+     *
+     * @param zone empty for none
+     * @param release the version of actd, such as {@code 0.1.0}
+     */
+    public static Config attributes(String zone, String release) {
+        var roles = zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone);
+        return ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles, "pekko.cluster.app-version", release));
     }
 
     /** Settings without Artery and Pekko Cluster. Raft needs neither. */

@@ -48,7 +48,8 @@ final class PeerPort {
     /** "actd" in ASCII. */
     static final int PREFACE = 0x61637464;
 
-    static final int MAX_PENDING = 128;
+    /** Each of 32 members may open two channels, two connections of Artery and a request at once. */
+    static final int MAX_PENDING = 160;
 
     private final PeerIo io;
     private final TlsProvider tls;

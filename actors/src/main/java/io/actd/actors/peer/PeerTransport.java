@@ -26,6 +26,9 @@ public interface PeerTransport {
      */
     void introduce(PeerAddress member);
 
+    /** Names the Raft leader, whose Pekko cluster this member joins; 0 if there is none. Called when it changes. */
+    default void leader(long memberId) {}
+
     /** The transport of a single-member cluster; drops every message. */
     PeerTransport NONE = new PeerTransport() {
         @Override

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The peers as Pekko Cluster sees them: a hint for operators, health pages and metrics. It never affects a quorum.
+ * The peers as Pekko Cluster sees them: advice for managed membership, and a metric. It never affects a quorum.
  *
  * @param joined whether this member has joined the Pekko cluster
  * @param peers sorted by member ID, compared as unsigned
@@ -21,7 +21,7 @@ public record Reachability(boolean joined, List<Peer> peers) {
      * The status of one peer.
      *
      * @param address the address of its actor system
-     * @param state Pekko's member status, or {@code Absent} if the Pekko cluster does not know it
+     * @param state Pekko's member status, or {@code Absent} if the Pekko cluster does not know it or has downed it
      * @param reachable whether it is in the Pekko cluster and no node reports it as unreachable
      * @param zone empty if it has none, or is absent
      * @param outdated whether another node runs a newer release

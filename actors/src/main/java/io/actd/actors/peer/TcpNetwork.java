@@ -43,7 +43,6 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private final long processId;
     private final PeerIo io = new PeerIo();
     private final Dialer dialer;
-    private volatile Reachability reachability = Reachability.NONE;
     /** Null until the network is {@link #open}. */
     private volatile @Nullable TcpTransport transport;
 
@@ -191,8 +190,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         var system = guardian.getSystem();
         var reachabilityMonitor = guardian.spawn(
                 Supervision.resumeOnFailure(
-                        ReachabilityMonitor.create(
-                                self.memberId(), cluster, seen -> reachability = seen, listener, metrics),
+                        ReachabilityMonitor.create(self.memberId(), cluster, listener, metrics),
                         environment.failpoints()),
                 "reachability-monitor");
         var hello = Hello.newBuilder()
@@ -209,11 +207,6 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                 .addTask(SHUTDOWN_PHASE, "peers", () -> opened.stop().thenApply(stopped -> Done.getInstance()));
         transport = opened;
         return opened;
-    }
-
-    /** Returns Pekko Cluster's current view of the peers. */
-    public Reachability reachability() {
-        return reachability;
     }
 
     /** Closes all sockets and stops the network's threads. Call it after the actor system has terminated. Blocks. */

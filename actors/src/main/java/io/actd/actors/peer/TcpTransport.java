@@ -29,8 +29,8 @@ final class TcpTransport implements PeerTransport {
     /** With this many known peers, further introductions are ignored. */
     private static final int MAX_PEERS = 64;
 
-    /** Connections from unknown member IDs; a further one closes the oldest. */
-    static final int MAX_UNKNOWN = 32;
+    /** Connections from unknown member IDs, two for each of 32 members; a further one closes the oldest. */
+    static final int MAX_UNKNOWN = 64;
 
     private final PeerContext context;
     private final ActorSystem<?> system;
@@ -95,6 +95,11 @@ final class TcpTransport implements PeerTransport {
     @Override
     public synchronized void introduce(PeerAddress member) {
         if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS) spawn(member);
+    }
+
+    @Override
+    public void leader(long memberId) {
+        reachabilityMonitor.tell(new ReachabilityMonitor.LeaderChanged(memberId));
     }
 
     /** A system actor, so that it outlives the member's actors and sends their last messages. */

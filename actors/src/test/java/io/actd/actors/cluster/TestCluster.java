@@ -12,7 +12,6 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.Member;
 import io.actd.testkit.Ports;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,9 +97,8 @@ final class TestCluster implements AutoCloseable {
                 .toList();
         var queues = "actd.peer.stream-queue-size = " + queueMessages;
         for (var self : initialMembers) {
-            var url = self.getPeerURLs(0);
             var system = ConfigFactory.parseString(queues)
-                    .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url), false))
+                    .withFallback(PeerConfig.withoutCluster())
                     .withFallback(ConfigFactory.load());
             var config = cluster.config(self, MemberConfig.Start.BOOTSTRAP, initialMembers, VERSION);
             cluster.members.put(self.getID(), new TestMember(config, system));

@@ -22,7 +22,7 @@ import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.NoTls;
 import io.actd.actors.peer.PeerNetwork;
-import io.actd.actors.peer.SameSystemCluster;
+import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
@@ -119,14 +119,13 @@ final class TestMember {
     void start() {
         opened = new CompletableFuture<>();
         ready = new CompletableFuture<>();
-        var cluster = new SameSystemCluster(config.self().getPeerURLs(0));
-        if (network == null) sockets = new TcpNetwork(metrics, environment(), new NoTls(), cluster, urls -> {});
+        if (network == null)
+            sockets = new TcpNetwork(metrics, environment(), new NoTls(), PekkoCluster.NONE, urls -> {});
         var peers = Objects.requireNonNullElse(network, sockets);
         var parts = new MemberDependencies(
                 environment(), new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES), peers, metrics);
         system = ActorSystem.create(
                 Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
-        cluster.started().complete(system);
         try {
             if (sockets != null) sockets.listen(config.self().getPeerURLsList(), request -> new CompletableFuture<>());
         } catch (IOException e) {

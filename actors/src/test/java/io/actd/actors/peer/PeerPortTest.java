@@ -52,6 +52,7 @@ class PeerPortTest {
     @BeforeAll
     void introduceAll() {
         TcpMember.introduceAll(one, two);
+        two.clusterSystem();
     }
 
     @AfterEach
@@ -60,6 +61,7 @@ class PeerPortTest {
         for (var socket : sockets) socket.close();
         sockets.clear();
         assertFalse(two.system.getWhenTerminated().toCompletableFuture().isDone());
+        assertEquals(1, two.created.size());
     }
 
     @AfterAll
@@ -199,7 +201,8 @@ class PeerPortTest {
         } finally {
             arteryLog.detachAppender(appender);
         }
-        assertEquals(Optional.empty(), CoordinatedShutdown.get(two.system).getShutdownReason());
+        assertEquals(
+                Optional.empty(), CoordinatedShutdown.get(two.clusterSystem()).getShutdownReason());
     }
 
     private Socket sendNoise(int stream, int headerVersion, SplittableRandom random) throws IOException {

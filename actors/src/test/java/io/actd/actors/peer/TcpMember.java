@@ -8,9 +8,11 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +36,8 @@ import org.junit.jupiter.api.Assertions;
 final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     /** Faster failure detection and gossip than in production. */
     private static final Config FAST = ConfigFactory.parseString("""
-            actd.peer.forget-removed-after = 500 ms
+            actd.peer { down-unreachable-after = 1 s, rejoin-after = 5 s }
+            pekko.remote.artery.advanced.test-mode = on
             pekko.cluster {
               failure-detector { heartbeat-interval = 200 ms, acceptable-heartbeat-pause = 1 s }
               gossip-interval = 200 ms
@@ -61,21 +65,25 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     final BlockingQueue<List<String>> otherIncarnations = new LinkedBlockingQueue<>();
     final Map<Long, AtomicLong> sendFailures = new ConcurrentHashMap<>();
     final Map<Long, AtomicLong> receiveFailures = new ConcurrentHashMap<>();
+    /** The actor systems of Pekko Cluster, oldest first. */
+    final List<WeakReference<Object>> created = new CopyOnWriteArrayList<>();
+
+    final PekkoCluster cluster;
     final TcpNetwork network;
     final ActorSystem<Void> system;
     final PeerTransport transport;
     final String url;
     private final PeerIdentity self;
     private final boolean withCluster;
+    private volatile Reachability reachability = Reachability.NONE;
 
     TcpMember(long clusterId, long memberId, String url, boolean withCluster) {
         this.self = new PeerIdentity(clusterId, memberId);
         this.url = url;
         this.withCluster = withCluster;
-        var peers = withCluster
-                ? PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url), false)
-                : PeerConfig.withoutCluster();
-        var cluster = withCluster ? new SameSystemCluster(url) : PekkoCluster.NONE;
+        cluster = withCluster
+                ? new PekkoCluster(url, () -> createClusterSystem(memberId, url), Clock.system())
+                : PekkoCluster.NONE;
         network = new TcpNetwork(this, environment, new NoTls(), cluster, otherIncarnations::add);
         var opened = new CompletableFuture<PeerTransport>();
         system = ActorSystem.create(
@@ -84,8 +92,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                     return Behaviors.empty();
                 }),
                 "actd",
-                FAST.withFallback(peers).withFallback(ConfigFactory.load()));
-        cluster.started().complete(system);
+                FAST.withFallback(PeerConfig.withoutCluster()).withFallback(ConfigFactory.load()));
         transport = opened.join();
         try {
             network.listen(List.of(url), request -> new CompletableFuture<>());
@@ -93,6 +100,21 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
             close();
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Member N is in zone zN, and runs release 0.N.0. */
+    private ActorSystem<?> createClusterSystem(long id, String peerUrl) {
+        var config = FAST.withFallback(PeerConfig.attributes("z" + id, "0." + id + ".0"))
+                .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(peerUrl), false))
+                .withFallback(ConfigFactory.load());
+        var next = ActorSystem.create(Behaviors.empty(), "actd", config);
+        created.add(new WeakReference<>(next.classicSystem()));
+        return next;
+    }
+
+    /** Waits for the current actor system of Pekko Cluster. */
+    ActorSystem<?> clusterSystem() {
+        return Polling.await("Pekko Cluster", Duration.ofSeconds(40), cluster::current);
     }
 
     static String freeUrl() {
@@ -128,7 +150,12 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     }
 
     Reachability reachability() {
-        return network.reachability();
+        return reachability;
+    }
+
+    @Override
+    public void onReachability(Reachability now) {
+        reachability = now;
     }
 
     /** Waits until both channels carry messages to the other member, and empties that member's inbox. */
@@ -199,5 +226,6 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                 .orTimeout(30, TimeUnit.SECONDS)
                 .join();
         network.close();
+        cluster.close();
     }
 }

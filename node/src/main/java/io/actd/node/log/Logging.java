@@ -99,6 +99,9 @@ public final class Logging {
         // This logger reports streams that fail because a peer or client disconnected. The stream's owner logs that
         // where it matters.
         context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
+        // It warns every two seconds while a node cannot join. ReachabilityMonitor logs the changes.
+        context.getLogger("org.apache.pekko.cluster")
+                .setLevel(root.getLevel() == Level.DEBUG ? Level.INFO : Level.ERROR);
         streams.forEach((output, stream) -> root.addAppender(appender(context, output, stream, settings)));
     }
 

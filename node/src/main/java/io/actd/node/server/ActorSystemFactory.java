@@ -1,11 +1,17 @@
 package io.actd.node.server;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerConfig;
+import io.actd.actors.peer.PekkoCluster;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.config.Version;
 import io.actd.node.dispatch.ActorSystems;
+import io.actd.node.flag.Url;
 import io.actd.node.tls.PeerTls;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -13,6 +19,7 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.management.javadsl.ReadinessCheckSetup;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
@@ -23,6 +30,29 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
  */
 record ActorSystemFactory(
         NodeConfig config, HostProcess host, PeerTls tls, Supplier<CompletionStage<Boolean>> readiness) {
+    /** Gossip needs few threads, and only the timer resolution of {@code pekko.cluster.scheduler}. */
+    private static final Config CLUSTER_THREADS = ConfigFactory.parseMap(Map.of(
+            "pekko.actor.default-dispatcher.thread-pool-executor.fixed-pool-size", 2,
+            "pekko.stream.materializer.dispatcher", "pekko.actor.default-dispatcher",
+            "pekko.scheduler.tick-duration", "33 ms"));
+
+    /** Returns the member's Pekko Cluster, which has not started. */
+    PekkoCluster cluster() {
+        var urls = ComponentSettings.arteryUrls(config);
+        boolean onlyTls = config.urls().peers().stream().allMatch(Url::secure);
+        return new PekkoCluster(PeerConfig.arteryUrl(urls, onlyTls), () -> clusterSystem(urls, onlyTls), host.clock());
+    }
+
+    private ActorSystem<?> clusterSystem(List<String> urls, boolean onlyTls) throws IOException {
+        var peers = CLUSTER_THREADS
+                .withFallback(
+                        PeerConfig.attributes(config.member().reconfiguration().zone(), Version.ACTD))
+                .withFallback(PeerConfig.of(PortCheck.freeOnLoopback(), urls, onlyTls));
+        return create(
+                Behaviors.empty(),
+                tls.secret().isRequired() ? PeerConfig.withSecret().withFallback(peers) : peers);
+    }
+
     /** @param peers from {@link PeerConfig} */
     <T> ActorSystem<T> create(Behavior<T> guardian, Config peers) {
         return ActorSystems.create(guardian, ComponentSettings.SYSTEM_NAME, setup(peers));

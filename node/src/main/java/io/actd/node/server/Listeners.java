@@ -1,6 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.request.LimitReporter;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.ApiServer;
@@ -40,7 +41,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.management.javadsl.PekkoManagement;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,13 +94,12 @@ final class Listeners {
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
     }
 
-    /** Opens the ports of Pekko Management, if any. They show Pekko Cluster, so this starts it and waits for it. */
-    void openManagement(ClusterSystem cluster) throws StartupException {
+    /** Opens the ports of Pekko Management, if any. They show Pekko Cluster, so this starts it. */
+    void openManagement(PekkoCluster cluster) throws StartupException {
         for (var url : config.urls().management()) {
-            var managed = cluster.await().orElse(system);
-            var routes = PekkoManagement.get(managed).getRoutes();
-            var server = Http.get(managed).newServerAt(url.host(), url.portNumber());
-            stopOnClose(await(url, server.bind(routes)));
+            cluster.start();
+            var server = Http.get(system).newServerAt(url.host(), url.portNumber());
+            stopOnClose(await(url, server.bind(ManagementRoutes.of(system, cluster))));
         }
     }
 

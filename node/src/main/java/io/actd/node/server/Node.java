@@ -11,6 +11,7 @@ import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerConfig;
+import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.audit.AuditLog;
@@ -72,7 +73,7 @@ public final class Node {
     private final CompletableFuture<RejoinException> mustRejoin = new CompletableFuture<>();
 
     private final NodeMetrics metrics;
-    private final ClusterSystem cluster;
+    private final PekkoCluster cluster;
     private final TcpNetwork network;
     private final ActorSystem<Object> system;
 
@@ -101,7 +102,7 @@ public final class Node {
                 () -> Security.memberHosts(config, opened.getNow(null)),
                 security.peerSecret());
         var systems = new ActorSystemFactory(config, host, tls, this::isReady);
-        this.cluster = new ClusterSystem(config, systems);
+        this.cluster = systems.cluster();
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
         shutdownThread.onClose(network::close);
         shutdownThread.onClose(cluster::close);

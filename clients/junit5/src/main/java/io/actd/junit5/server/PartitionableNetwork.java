@@ -5,6 +5,7 @@ import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.peer.Reachability;
 import java.util.Collection;
 
 /** Wraps a member's peer network. While partitioned, it drops every message in both directions. */
@@ -35,6 +36,11 @@ final class PartitionableNetwork {
             public void onUnsent(PeerMessage message) {
                 listener.onUnsent(message);
             }
+
+            @Override
+            public void onReachability(Reachability reachability) {
+                listener.onReachability(reachability);
+            }
         };
     }
 
@@ -48,6 +54,11 @@ final class PartitionableNetwork {
             @Override
             public void members(Collection<PeerAddress> members) {
                 transport.members(members);
+            }
+
+            @Override
+            public void leader(long memberId) {
+                transport.leader(memberId);
             }
 
             @Override
