@@ -157,7 +157,9 @@ public final class JoinAcceptor {
                     Kind.PERMANENT,
                     describe(predecessors.getFirst()) + " has another disk, and --replace-lost-disks is false");
         if (!table.managed().isEnabled() && (lostId == 0 || ClusterInfoService.isReplacingOther(table, lostId)))
-            return reject(Kind.TEMPORARY, "the membership is manual until all members run with --voters");
+            return reject(
+                    Kind.TEMPORARY,
+                    "the leader has not turned on managed membership yet; if this lasts, check that all members run with --voters");
         for (var other : predecessors)
             if (other.getID() != lostId && sharesUrl(other, sender)) return releaseUrls(other, sender, leader);
         var replica = Member.newBuilder()

@@ -323,7 +323,10 @@ public final class ManagedStart {
                 missing.remove(response.getFlags().getName());
         }
         return Objects.requireNonNullElse(
-                bootstrapObstacle(), "bootstrapping needs all initial members; missing: " + missing);
+                bootstrapObstacle(),
+                missing.isEmpty()
+                        ? "the other initial members have not confirmed the bootstrap yet"
+                        : "bootstrapping needs all initial members; missing: " + missing);
     }
 
     /** Returns a text for each address that does not respond, or belongs to another cluster. */

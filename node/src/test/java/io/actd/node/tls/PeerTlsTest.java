@@ -18,6 +18,7 @@ import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +96,21 @@ class PeerTlsTest {
         ca.issue("client", "client", host.isEmpty() ? new String[0] : new String[] {host});
         var url = "https://127.0.0.1:" + Ports.free();
         assertAccepted(accepted, url, url, version);
+    }
+
+    @Test
+    void hostDialedAtOneAddress_isVerifiedByItsName() throws Exception {
+        var ca = new TestCa(dir, "ca.crt");
+        ca.issue("server", "server", "service.test", "127.0.0.1");
+        ca.issue("client", "client", "127.0.0.1");
+        for (var host : List.of("service.test", "other.test")) {
+            int port = Ports.free();
+            assertAccepted(
+                    host.equals("service.test"),
+                    "https://127.0.0.1:" + port,
+                    TcpNetwork.at("https://" + host + ":" + port, InetAddress.getLoopbackAddress()),
+                    "TLS1.3");
+        }
     }
 
     @Test
