@@ -21,9 +21,14 @@ public final class MemberSettings {
      * @param initial the members of the initial cluster
      */
     public static MemberConfig of(Plan plan, Member self, List<Member> initial) {
+        return of(plan, self, initial, MemberConfig.Reconfiguration.DEFAULTS);
+    }
+
+    static MemberConfig of(Plan plan, Member self, List<Member> initial, MemberConfig.Reconfiguration reconfiguration) {
         var dataDir = Path.of("/" + self.getName());
         return MemberConfig.builder(self, CLUSTER_ID, dataDir)
                 .initialMembers(initial)
+                .reconfiguration(reconfiguration)
                 .maxWals(2)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .snapshotCount(plan.snapshotCount())

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The complete input of a simulation. Changing the faults of a plan gives another simulation with the same seed.
@@ -23,6 +24,7 @@ import java.util.SplittableRandom;
  * @param catchupEntries the number of entries kept in memory for slow followers
  * @param minorityFaults faults of a minority of hosts that last for a while after all others have healed
  * @param injectedBug a defect of all members, to verify that the simulation detects it
+ * @param managed null for manual membership
  */
 public record Plan(
         long seed,
@@ -36,7 +38,8 @@ public record Plan(
         long catchupEntries,
         List<Fault> minorityFaults,
         InjectedBug injectedBug,
-        List<Fault> faults) {
+        List<Fault> faults,
+        @Nullable ManagedPlan managed) {
     /**
      * The clients of the cluster.
      *
@@ -81,7 +84,36 @@ public record Plan(
         faults = List.copyOf(faults);
     }
 
-    /** Returns the plan of a seed, with a random mix of faults. One seed in 32 rolls disks back to an earlier state. */
+    /** Returns the default plan of a seed. One seed in seven has managed membership. */
+    public static Plan of(long seed) {
+        return Math.floorMod(seed, 7) == 0 ? managed(seed) : mixed(seed, membersOf(seed));
+    }
+
+    /** Returns the plan of a seed with managed membership: three or five voters, two or three more hosts, and a random mix of faults. */
+    public static Plan managed(long seed) {
+        var random = new SplittableRandom(~seed);
+        int voters = random.nextInt(4) == 0 ? 5 : 3;
+        int members = random.nextBoolean() ? voters : 3;
+        int hosts = voters + random.nextInt(2, 4);
+        var load = Duration.ofSeconds(random.nextInt(30, 70));
+        var base = mixed(seed, members);
+        return new Plan(
+                seed,
+                "",
+                members,
+                hosts - members,
+                load,
+                base.clients,
+                base.schedulingDelayNanos,
+                base.snapshotCount,
+                base.catchupEntries,
+                List.of(),
+                InjectedBug.NONE,
+                FaultGenerator.managed(random.split(), hosts, load),
+                ManagedPlan.random(random, voters, hosts));
+    }
+
+    /** Returns the plan of a seed, with manual membership and a random mix of faults. One seed in 32 rolls disks back to an earlier state. */
     public static Plan mixed(long seed, int members) {
         var plan = mixedWithoutRollback(seed, members);
         if (members < 3 || Math.floorMod(seed, 32) != 7) return plan;
@@ -114,7 +146,8 @@ public record Plan(
                         5L << random.nextInt(6),
                         List.of(),
                         InjectedBug.NONE,
-                        faults(random.split(), members, grows ? spares : 0, load))
+                        faults(random.split(), members, grows ? spares : 0, load),
+                        null)
                 .withMinority(FaultGenerator.ofMinority(random.split(), members + spares, load));
     }
 
@@ -133,7 +166,7 @@ public record Plan(
     }
 
     /** Returns the default cluster size for a seed: 1, 3 or 5. */
-    public static int membersOf(long seed) {
+    private static int membersOf(long seed) {
         return switch (Math.floorMod(seed, 8)) {
             case 0, 3, 5 -> 1;
             case 6 -> 5;
@@ -187,12 +220,14 @@ public record Plan(
                 catchupEntries,
                 newMinorityFaults,
                 newBug,
-                newFaults);
+                newFaults,
+                managed);
     }
 
     /** Returns the command line that replays this plan. */
     public String command() {
-        var selector = scenario.isEmpty() ? "--members " + members : "--scenario " + scenario;
+        var mix = managed == null ? "--members " + members : "--managed";
+        var selector = scenario.isEmpty() ? mix : "--scenario " + scenario;
         return "testing/simulate " + selector + " --seed " + seed
                 + (injectedBug == InjectedBug.NONE ? "" : " " + injectedBug.option());
     }

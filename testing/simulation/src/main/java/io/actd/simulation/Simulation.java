@@ -1,6 +1,7 @@
 package io.actd.simulation;
 
 import ch.qos.logback.classic.Level;
+import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
 import io.actd.simulation.check.AppliedStateChecker;
@@ -96,6 +97,9 @@ public final class Simulation {
     private String lastError = "";
     private int searchedWindows;
 
+    /** Null for manual membership. */
+    private @Nullable ManagedRun managed;
+
     private Simulation(Plan plan, boolean checksEnabled, @Nullable Consumer<String> lines) {
         this.plan = plan;
         this.checksEnabled = checksEnabled;
@@ -155,11 +159,15 @@ public final class Simulation {
         var network = new SimulatedNetwork(queue, random.split(), message -> {
             invariants.onSent(message);
             liveness.onSent(message);
+            if (managed != null) managed.onSent(message);
         });
         var nemesis = new Nemesis(hosts, network, queue, stability, changes, corruptions, lostDisks);
         addMachines(network);
+        if (plan.managed() != null)
+            managed = new ManagedRun(
+                    plan.managed(), hosts, nemesis, network, queue, random.split(), stability, this::reportViolation);
         nemesis.schedule(plan.faults());
-        hosts.stream().filter(Host::isInService).forEach(Host::start);
+        hosts.stream().filter(Host::shouldRun).forEach(Host::start);
         var load = new Clients();
         load.start();
         runFor(plan.load());
@@ -169,7 +177,8 @@ public final class Simulation {
         long healedNanos = queue.now();
         load.stop();
         long slowNanos = Math.max(0, liveness.slowUntilNanos() - healedNanos);
-        if (!runUntil(this::isRepaired, REPAIR_TIMEOUT.plusNanos(slowNanos)))
+        if (managed != null) awaitMembership(managed, healedNanos + slowNanos);
+        else if (!runUntil(this::isRepaired, REPAIR_TIMEOUT.plusNanos(slowNanos)))
             reportViolation("LIVENESS a membership change or repair did not complete within " + REPAIR_TIMEOUT);
         var finalChecks = new FinalChecks(load.context);
         finalChecks.start();
@@ -220,6 +229,12 @@ public final class Simulation {
         return plan.scenario().isEmpty() && Math.floorMod(plan.seed(), modulus) == remainder;
     }
 
+    private void awaitMembership(ManagedRun run, long healedNanos) {
+        if (!runUntil(
+                () -> run.converge(healedNanos), ManagedRun.CONVERGENCE_TIMEOUT.plusNanos(healedNanos - queue.now())))
+            reportViolation(run.violation());
+    }
+
     private boolean isRepaired() {
         return changes.isIdle() && corruptions.isIdle() && lostDisks.isIdle();
     }
@@ -227,6 +242,7 @@ public final class Simulation {
     private void runFor(Duration time) {
         long until = queue.now() + time.toNanos();
         while (violations.isEmpty() && queue.step(until)) {
+            if (managed != null) managed.afterStep();
             invariants.afterStep();
             if (checksEnabled) appliedStates.afterStep();
             if (queue.steps() > MAX_STEPS) reportViolation("LIVELOCK more than " + MAX_STEPS + " steps");
@@ -255,6 +271,7 @@ public final class Simulation {
         var coverage = CoverageCounters.of(history, recorder.leases());
         coverage.putAll(recorder.coverage());
         invariants.addTo(coverage);
+        if (managed != null) coverage.putAll(managed.checker.coverage());
         return coverage;
     }
 
@@ -286,9 +303,17 @@ public final class Simulation {
                 .limit(plan.members())
                 .map(m -> m.toBuilder().clearClientURLs().build())
                 .toList();
+        var managedPlan = plan.managed();
         for (var self : all) {
+            var reconfiguration =
+                    managedPlan == null ? MemberConfig.Reconfiguration.DEFAULTS : managedPlan.flagsOf(hosts.size());
             var host = new Host(
-                    MemberSettings.of(plan, self, initial), network, queue, random.split(), hostListener, hosts);
+                    MemberSettings.of(plan, self, initial, reconfiguration),
+                    network,
+                    queue,
+                    random.split(),
+                    hostListener,
+                    hosts);
             switch (plan.injectedBug()) {
                 case NONE -> {}
                 case LYING_DISKS -> host.disk().ignoreSync();
@@ -297,7 +322,8 @@ public final class Simulation {
             if (isMixedSeed(4, 5)) host.useSmallBudgets();
             hosts.add(host);
         }
-        hosts.subList(plan.members(), hosts.size()).forEach(Host::decommission);
+        hosts.subList(managedPlan == null ? plan.members() : managedPlan.processes(), hosts.size())
+                .forEach(Host::decommission);
     }
 
     private final Host.Listener hostListener = new Host.Listener() {

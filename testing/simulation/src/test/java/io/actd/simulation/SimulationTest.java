@@ -96,7 +96,10 @@ class SimulationTest {
         assertNoneFailed(summary);
         assertEquals(SEEDS, summary.seeds());
         if (SEEDS < ALL_FAULTS) return;
-        assertEquals(EnumSet.allOf(Fault.Kind.class), summary.faultsByKind().keySet());
+        // Only a scenario violates the assumption of bootstrapping.
+        assertEquals(
+                EnumSet.complementOf(EnumSet.of(Fault.Kind.SECOND_CLUSTER)),
+                summary.faultsByKind().keySet());
         assertEquals(Set.copyOf(Nemesis.FAILPOINTS), summary.crashes().keySet());
         assertTrue(summary.virtualSeconds() >= 2 * 86_400, "two days: " + summary.virtualSeconds());
     }
@@ -110,9 +113,7 @@ class SimulationTest {
     }
 
     private static Iterator<Plan> seeds(long first, long last) {
-        return LongStream.rangeClosed(first, last)
-                .mapToObj(seed -> Plan.mixed(seed, Plan.membersOf(seed)))
-                .iterator();
+        return LongStream.rangeClosed(first, last).mapToObj(Plan::of).iterator();
     }
 
     private static RunSummary run(Iterator<Plan> plans, boolean twice) {

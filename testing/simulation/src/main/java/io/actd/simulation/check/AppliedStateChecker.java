@@ -24,7 +24,7 @@ public final class AppliedStateChecker {
     /**
      * The parts of a member's state at an index that are cheap to compare.
      *
-     * @param tablesHash the hash of leases, members, voters, and quotas with their usage
+     * @param tablesHash the hash of leases, members, voters, managed membership, and quotas with their usage
      */
     record State(long term, long revision, long compactedRevision, int tablesHash) {
         static State of(StateMachine stateMachine) {
@@ -34,7 +34,11 @@ public final class AppliedStateChecker {
                     .map(Message::toByteString)
                     .toList();
             int tablesHash = Objects.hash(
-                    stateMachine.leases().all(), stateMachine.members().all(), stateMachine.membership(), quotas);
+                    stateMachine.leases().all(),
+                    stateMachine.members().all(),
+                    stateMachine.membership(),
+                    stateMachine.members().managed().get(),
+                    quotas);
             return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);
         }
     }

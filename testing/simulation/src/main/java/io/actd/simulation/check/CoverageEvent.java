@@ -47,5 +47,13 @@ public enum CoverageEvent {
     /** A lease expired. */
     LEASE_EXPIRED,
     /** A lease was revoked by its client. */
-    LEASE_REVOKED
+    LEASE_REVOKED,
+    /** A process joined a managed cluster. */
+    REPLICA_JOINED,
+    /** The leader gave a replica a vote. */
+    REPLICA_PROMOTED,
+    /** The leader made a voter a replica. */
+    VOTER_DEMOTED,
+    /** The leader removed a replica. */
+    REPLICA_REMOVED
 }

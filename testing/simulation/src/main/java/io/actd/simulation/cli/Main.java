@@ -49,6 +49,9 @@ public final class Main implements Callable<Integer> {
             description = "size of the cluster; by default the seed chooses 1, 3 or 5")
     private int members;
 
+    @Option(names = "--managed", description = "uses managed membership; by default one seed in seven does")
+    private boolean managed;
+
     @Option(
             names = "--threads",
             paramLabel = "T",
@@ -133,7 +136,9 @@ public final class Main implements Callable<Integer> {
     }
 
     private Plan plan(long s) {
-        var plan = scenario != null ? scenario.plan(s) : Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
+        var plan = scenario != null
+                ? scenario.plan(s)
+                : managed ? Plan.managed(s) : members == 0 ? Plan.of(s) : Plan.mixed(s, members);
         return plan.with(
                 lyingDisks ? InjectedBug.LYING_DISKS : noIdentities ? InjectedBug.NO_IDENTITIES : InjectedBug.NONE);
     }

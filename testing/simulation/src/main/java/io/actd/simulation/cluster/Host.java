@@ -7,6 +7,8 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.raft.LogRollbackException;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
@@ -32,6 +34,8 @@ public final class Host {
         KILLED,
         /** Power loss: unsynced data may be lost. */
         POWER_LOST,
+        /** The process ended in good order: it was told to stop, or it was removed from a managed cluster. */
+        STOPPED,
         /** The member stopped itself. */
         EXITED,
         /** The member failed to start, because a bit in its files was flipped. */
@@ -41,19 +45,21 @@ public final class Host {
     /** Observes the processes and the disk of a host. */
     public interface Listener {
         /** Called when a process knows its member id, before it starts the member. */
-        void onMemberStart(Host host);
+        default void onMemberStart(Host host) {}
 
         /** Called when the host gets another disk, which lacks the member's earlier votes and acknowledgements. */
-        void onDiskReplaced(Host host);
+        default void onDiskReplaced(Host host) {}
 
         /** Returns the listener for all batches that the starting member recovers and writes. */
-        ObservedJournal.Listener walListener(Host host);
+        default ObservedJournal.Listener walListener(Host host) {
+            return ObservedJournal.NO_OP;
+        }
 
         /** Called when an injected I/O error fails a disk operation. */
-        void onDiskFailure(Host host, Operation operation, Path path);
+        default void onDiskFailure(Host host, Operation operation, Path path) {}
 
         /** Called after a process has exited; {@code reason} is the member's failure, if there was one. */
-        void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason);
+        default void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason) {}
     }
 
     private final String name;
@@ -125,6 +131,24 @@ public final class Host {
         return config.self().getID();
     }
 
+    /** Identifies the host in network faults. In a managed cluster, where member ids change often, it is constant. */
+    public long address() {
+        return isManaged() ? flags.self().getID() : memberId();
+    }
+
+    /** The zone of the host; empty if it has none. */
+    public String zone() {
+        return flags.reconfiguration().zone();
+    }
+
+    boolean isManaged() {
+        return flags.reconfiguration().managed() != null;
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
     /** The disk, for injecting faults. */
     public FaultyDisk disk() {
         return disk;
@@ -170,6 +194,18 @@ public final class Host {
         inService = true;
         hasJoined = false;
         exitAllowed = false;
+    }
+
+    /** Starts a host that is out of service with the disk and the flags that it has. */
+    public void returnToService() {
+        inService = true;
+        if (shouldRun() && !isRunning()) start();
+    }
+
+    /** Returns whether the member serves and considers itself the leader. */
+    public boolean isLeader() {
+        var api = api();
+        return api != null && api.status().isLeader();
     }
 
     /** Records that the member is about to be removed, so that its exit is expected. */
@@ -234,6 +270,11 @@ public final class Host {
         return instance == null ? null : instance.api();
     }
 
+    /** Returns the member's API even before it serves; null until it has opened its files. */
+    public @Nullable MemberApi openedApi() {
+        return instance == null ? null : instance.openedApi();
+    }
+
     /** Returns what clients call; null while the member is not serving. */
     public @Nullable SimulatedServer server() {
         return instance == null ? null : instance.server();
@@ -258,15 +299,31 @@ public final class Host {
         return instance == null ? JoinMessage.NotReady.INSTANCE : instance.describe(memberId, replacement);
     }
 
+    /** Serves the query of a process with managed membership; null if no such process runs here. */
+    @Nullable
+    ClusterInfoResponse respond(ClusterInfoRequest request) {
+        return instance == null ? null : instance.respond(request);
+    }
+
+    /** Restarts the process, which then asks a managed cluster for a new member id. */
+    void rejoin() {
+        stop(ExitCause.STOPPED);
+        if (shouldRun()) start(true);
+    }
+
     /** Starts a process; none may be running. */
     public void start() {
+        start(false);
+    }
+
+    private void start(boolean rejoin) {
         if (isRunning()) throw new IllegalStateException(name + " is already running");
         failuresAtStart = disk.failures();
         ioErrorsAtStart = disk.ioErrors();
         instance = newInstance(name, disk);
         crashes.arm(instance);
         trace("starts");
-        instance.start();
+        instance.start(rejoin);
     }
 
     /**
@@ -299,9 +356,21 @@ public final class Host {
         return effective;
     }
 
+    /** Sends {@code SIGTERM}. Returns false, and does nothing, unless the member serves. */
+    public boolean stopGracefully() {
+        return instance != null && instance.stopGracefully();
+    }
+
+    /** Returns whether the process is stopping gracefully. */
+    public boolean isStopping() {
+        return instance != null && instance.isStopping();
+    }
+
     /** Adopts the configuration with which the member starts, and returns the listener for its WAL. */
     ObservedJournal.Listener onMemberStart(MemberConfig started) {
         config = started;
+        peers.network().locate(memberId(), address());
+        if (isManaged()) lostState = false;
         listener.onMemberStart(this);
         return listener.walListener(this);
     }
@@ -310,6 +379,14 @@ public final class Host {
     void onMemberExit(MemberInstance exited) {
         if (!exited.process().isAlive()) return;
         var failure = exited.failure();
+        if (isManaged() && exited.wasRemoved()) {
+            rejoin();
+            return;
+        }
+        if (failure == null && exited.isStopping()) {
+            stop(ExitCause.STOPPED);
+            return;
+        }
         if (exited.hasOpenedFiles() && isLogRollback(failure)) { // corruption found earlier is left to the operator
             discardData();
             return;
@@ -379,7 +456,7 @@ public final class Host {
         return diskWasRestored;
     }
 
-    /** Returns true from the loss of the disk until the member is a voter again and knows a leader. */
+    /** Returns true from the loss of the disk until the member is a voter again and knows a leader, or has rejoined a managed cluster. */
     public boolean hasLostState() {
         if (lostState && isActiveVoter()) lostState = false;
         return lostState;

@@ -19,6 +19,8 @@ import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -28,6 +30,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
@@ -62,6 +69,10 @@ final class MemberInstance {
 
     /** Null if the process started with a WAL. */
     private @Nullable BootstrappingProcess bootstrap;
+
+    private @Nullable ActorSystem<Member.Command> actors;
+    private @Nullable ManagedProcess managed;
+    private boolean stopping;
 
     MemberInstance(Host host, Peers peers, VirtualProcess process, FaultyDisk disk, SplittableRandom random) {
         this.host = host;
@@ -105,6 +116,32 @@ final class MemberInstance {
         return ready.isDone() && !ready.isCompletedExceptionally() ? ready.join() : null;
     }
 
+    @Nullable
+    MemberApi openedApi() {
+        return opened.getNow(null);
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /** Takes the two steps of a graceful stop. Returns false unless the member serves. */
+    boolean stopGracefully() {
+        var system = actors;
+        if (system == null || api() == null || stopping) return false;
+        stopping = true;
+        Behavior<Done> stopper = Behaviors.receiveMessage(prepared -> {
+            system.tell(new Member.Stop(system.ignoreRef()));
+            return Behaviors.stopped();
+        });
+        try {
+            system.tell(new Member.PrepareStop(system.systemActorOf(stopper, "stopper", Props.empty())));
+            return true;
+        } catch (IllegalStateException alreadyTerminating) {
+            return false;
+        }
+    }
+
     /** Returns what clients call; null while the member is not serving. */
     @Nullable
     SimulatedServer server() {
@@ -127,8 +164,25 @@ final class MemberInstance {
         return ClusterInfoService.response(member, api(), memberId, replacement, 0);
     }
 
-    void start() {
-        process.submit("start", () -> exitOnFailure(this::bootstrapOrRestart));
+    @Nullable
+    ClusterInfoResponse respond(ClusterInfoRequest request) {
+        return managed == null ? null : managed.respond(request);
+    }
+
+    boolean wasRemoved() {
+        var member = openedApi();
+        return member != null && member.state().members().wasRemoved(member.memberId());
+    }
+
+    /** @param rejoin see {@link ManagedProcess#start} */
+    void start(boolean rejoin) {
+        if (host.isManaged()) managed = new ManagedProcess(host, this, environment);
+        process.submit(
+                "start",
+                () -> exitOnFailure(() -> {
+                    if (managed == null) bootstrapOrRestart();
+                    else managed.start(rejoin);
+                }));
     }
 
     /** Starts the member at an address that its peers do not know. The host is not notified of anything. */
@@ -171,24 +225,30 @@ final class MemberInstance {
     }
 
     /** Runs a step that precedes the actor system. */
-    private void exitOnFailure(Runnable step) {
+    void exitOnFailure(Runnable step) {
         try {
             step.run();
         } catch (CrashInjector.CrashException crash) {
             // the host has already handled the exit
         } catch (UncheckedIOException e) {
-            ready.completeExceptionally(e);
-            host.onMemberExit(this);
+            fail(e);
         }
     }
 
-    private void run(MemberConfig config) {
+    /** Exits before the actor system has started. */
+    void fail(RuntimeException reason) {
+        ready.completeExceptionally(reason);
+        host.onMemberExit(this);
+    }
+
+    void run(MemberConfig config) {
         var walListener = host.onMemberStart(config);
-        if (host.mayHaveBeenReplaced()) pollForReplacement();
+        if (managed == null && host.mayHaveBeenReplaced()) pollForReplacement();
         var dependencies =
                 new MemberDependencies(environment, storage(), peers.network().of(process), MemberMetrics.NONE);
         var guardian = Member.create(config, dependencies, this::onOpened, ready);
         var system = SimulatedSystem.create(process, guardian, walListener);
+        actors = system;
         server = ready.thenCombine(
                 SimulatedSystem.materializer(system),
                 (api, streams) -> new SimulatedServer(process, streams, api, config.electionTimeout()));

@@ -13,7 +13,7 @@ record Peers(Host self, List<Host> hosts, SimulatedNetwork network) {
         var process = peer.process();
         return process != null
                 && !process.isPaused()
-                && network.isConnected(self.memberId(), peer.memberId())
-                && network.isConnected(peer.memberId(), self.memberId());
+                && network.isConnected(self.address(), peer.address())
+                && network.isConnected(peer.address(), self.address());
     }
 }

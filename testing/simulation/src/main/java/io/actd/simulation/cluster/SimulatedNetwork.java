@@ -5,6 +5,7 @@ import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.actors.peer.Reachability;
 import io.actd.raft.Message;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -30,7 +31,7 @@ public final class SimulatedNetwork {
     /** The process that currently listens under a member id. */
     private record Endpoint(VirtualProcess process, PeerListener listener) {}
 
-    /** One direction between two members. */
+    /** One direction between two {@linkplain Host#address addresses}. */
     public record Link(long from, long to) {}
 
     /** Observes every message when it is sent, before it is dropped or delivered. */
@@ -44,6 +45,7 @@ public final class SimulatedNetwork {
     private final VirtualProcess wire;
     private final MessageObserver observer;
     private final Map<Long, Endpoint> endpoints = new HashMap<>();
+    private final Map<Long, Long> addresses = new HashMap<>(); // by member id
     private final Map<Link, Long> lastArrival = new HashMap<>();
     private final Map<Link, Integer> disconnections = new HashMap<>();
     private final Map<Link, Long> droppedByPartition = new HashMap<>();
@@ -74,8 +76,27 @@ public final class SimulatedNetwork {
     PeerTransport open(VirtualProcess process, long memberId, PeerListener listener) {
         endpoints.put(memberId, new Endpoint(process, listener));
         // Its connections are new, so its messages may overtake those of the previous process.
-        lastArrival.keySet().removeIf(link -> link.from() == memberId);
+        lastArrival.keySet().removeIf(link -> link.from() == addressOf(memberId));
         return new Transport(process, observer);
+    }
+
+    /** Records where a member runs. By default, its id is its address. */
+    void locate(long memberId, long address) {
+        addresses.put(memberId, address);
+    }
+
+    private long addressOf(long memberId) {
+        return addresses.getOrDefault(memberId, memberId);
+    }
+
+    private Link linkOf(PeerMessage message) {
+        return new Link(addressOf(message.from()), addressOf(message.to()));
+    }
+
+    /** Passes the failure detector's view to a member, if it runs. */
+    void report(long memberId, Reachability reachability) {
+        var endpoint = endpoints.get(memberId);
+        if (endpoint != null) endpoint.process.submit("peer", () -> endpoint.listener.onReachability(reachability));
     }
 
     /** Starts faults on some links. Windows may overlap: each affects messages independently, and delays add up. */
@@ -131,6 +152,11 @@ public final class SimulatedNetwork {
 
         @Override
         public void send(PeerMessage message) {
+            // Otherwise the messages that other threads send during the blocking would queue behind this one.
+            process.afterBlocking(() -> sendNow(message));
+        }
+
+        private void sendNow(PeerMessage message) {
             if (!process.isAlive()) return;
             observer.onSent(message);
             boolean known = members == null || members.contains(message.to());
@@ -164,7 +190,7 @@ public final class SimulatedNetwork {
     }
 
     private List<NetworkFaultWindow> windowsAffecting(PeerMessage message) {
-        var link = new Link(message.from(), message.to());
+        var link = linkOf(message);
         return windows.stream().filter(window -> window.affects(link)).toList();
     }
 
@@ -176,14 +202,14 @@ public final class SimulatedNetwork {
     }
 
     private boolean dropIfDisconnected(PeerMessage message) {
-        var link = new Link(message.from(), message.to());
+        var link = linkOf(message);
         if (!disconnections.containsKey(link)) return false;
         droppedByPartition.merge(link, 1L, Long::sum);
         return true;
     }
 
     private void post(PeerMessage message, List<NetworkFaultWindow> active) {
-        var link = new Link(message.from(), message.to());
+        var link = linkOf(message);
         long usual = MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
         long slow = active.stream().mapToLong(NetworkFaultWindow::delayNanos).sum();
         long arrival = queue.now() + usual + slow;
@@ -191,10 +217,11 @@ public final class SimulatedNetwork {
             arrival = Math.max(arrival, lastArrival.getOrDefault(link, 0L));
             lastArrival.put(link, arrival);
         }
-        wire.after(arrival - queue.now(), "wire", () -> arrive(message));
+        wire.after(arrival - queue.now(), "wire", () -> deliver(message));
     }
 
-    private void arrive(PeerMessage message) {
+    /** Delivers a message now, unless its link is disconnected. */
+    public void deliver(PeerMessage message) {
         var endpoint = endpoints.get(message.to());
         boolean disconnected = dropIfDisconnected(message);
         if (disconnected || endpoint == null || !endpoint.process.isAlive()) {

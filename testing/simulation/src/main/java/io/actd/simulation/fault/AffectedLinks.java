@@ -39,11 +39,11 @@ record AffectedLinks(int number) {
         return number * STRENGTH_LIMIT + strength;
     }
 
-    /** Returns a filter for these links, which looks up the hosts' current member ids. */
+    /** Returns a filter for these links, which looks up the hosts' current addresses. */
     Predicate<Link> links(Host target, List<Host> hosts) {
         if (number == ALL) return link -> true;
-        if (number == OF_HOST) return link -> link.from() == target.memberId() || link.to() == target.memberId();
+        if (number == OF_HOST) return link -> link.from() == target.address() || link.to() == target.address();
         var other = hosts.get((hosts.indexOf(target) + number - 1) % hosts.size());
-        return link -> link.from() == target.memberId() && link.to() == other.memberId();
+        return link -> link.from() == target.address() && link.to() == other.address();
     }
 }

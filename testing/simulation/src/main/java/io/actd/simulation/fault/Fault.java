@@ -102,7 +102,30 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         /** The process is killed, and restarted only after the duration. */
         OFF,
         /** All client calls to the host are lost; peer messages arrive. */
-        DROP_CLIENT_CALLS
+        DROP_CLIENT_CALLS,
+
+        // Only with managed membership:
+
+        /** The host loses power, and is not restarted. */
+        PROCESS_DIES,
+        /** The first host from this one on that is new, has died or was drained starts with the disk that it has. */
+        PROCESS_STARTS,
+        /** The process and this number of other voters get {@code SIGTERM} together, and are restarted after the duration. */
+        GRACEFUL_STOP,
+        /** As {@link #OFF}, for all hosts of the host's zone. */
+        ZONE_OFF,
+        /** The operator drains the host's member. With argument 1, the drain is cancelled after the duration. */
+        DRAIN,
+        /** The operator pauses managed membership. */
+        POLICY_PAUSED,
+        /** The operator asks for this number of voters. */
+        VOTERS_SET,
+        /** The failure detector tells the lie with this index. */
+        DETECTOR_LIES,
+        /** Each membership change within the duration gets the {@link ChangeFault} with this index. */
+        FAULT_IN_CHANGE,
+        /** Empty processes with the flags of all hosts start in a separate network. Counts if they later detect the first cluster. */
+        SECOND_CLUSTER
     }
 
     /** Returns whether the fault applies to a single-member cluster. */
@@ -120,6 +143,10 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
 
     Fault withArgument(int newArgument) {
         return new Fault(atNanos, kind, host, durationNanos, newArgument);
+    }
+
+    Fault lasting(long nanos) {
+        return new Fault(atNanos, kind, host, nanos, argument);
     }
 
     Fault delayedBy(long nanos) {

@@ -1,11 +1,13 @@
 package io.actd.simulation.fault;
 
+import io.actd.simulation.cluster.FailureDetector;
 import io.actd.simulation.fault.Fault.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** Generates random faults. */
@@ -40,13 +42,32 @@ public final class FaultGenerator {
     private static final List<Kind> ROLLBACK_KINDS =
             List.of(Kind.DISK_ROLLBACK, Kind.SLOW_NET, Kind.SLOW_DISK, Kind.CLOCK_JUMP);
 
-    private static final List<Kind> GENERAL_KINDS = Arrays.stream(Kind.values())
+    private static final List<Kind> GENERAL_KINDS = EnumSet.range(Kind.KILL, Kind.DROP_CLIENT_CALLS).stream()
             .filter(kind ->
                     !DISK_KINDS.contains(kind) && !DISK_LOSS_KINDS.contains(kind) && kind != Kind.CRASH_IN_FIRST_START)
             .filter(kind -> kind != Kind.OFF && kind != Kind.DROP_CLIENT_CALLS && kind != Kind.DISK_ROLLBACK)
             .toList();
 
+    /** The faults that need an operator who changes the members by hand. */
+    private static final Set<Kind> MANUAL_KINDS =
+            EnumSet.of(Kind.MEMBER_LEAVES, Kind.MEMBER_JOINS, Kind.MEMBER_REPLACED, Kind.FLIPPED_BIT);
+
     private FaultGenerator() {}
+
+    /** Returns a mix of faults for a managed cluster, of which many outlast a grace period. */
+    public static List<Fault> managed(SplittableRandom random, int hosts, Duration duration) {
+        var faults = new ArrayList<>(mixed(random, hosts, duration));
+        faults.removeIf(fault -> MANUAL_KINDS.contains(fault.kind()));
+        var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.PROCESS_DIES, Kind.FAULT_IN_CHANGE)), random);
+        kinds.addAll(randomSubset(
+                List.of(Kind.OFF, Kind.ISOLATE_INBOUND, Kind.ISOLATE_OUTBOUND, Kind.DISK_LOST, Kind.FAULT_IN_CHANGE),
+                random));
+        if (kinds.contains(Kind.PROCESS_DIES)) kinds.add(Kind.PROCESS_STARTS);
+        for (var fault : draw(kinds, random.nextLong(2_000_000_000L, 6_000_000_000L), hosts, duration, random))
+            faults.add(fault.lasting(random.nextLong(15_000_000_000L)));
+        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        return faults;
+    }
 
     /** Returns a mix of faults for that duration: few for some seeds, many for others, or only one kind. */
     public static List<Fault> mixed(SplittableRandom random, int members, Duration duration) {
@@ -188,7 +209,11 @@ public final class FaultGenerator {
                     case SPLIT, SPLIT_ONE_WAY -> members > 1 ? random.nextInt((1 << (members - 1)) - 1) : 0;
                     case RING -> members > 3 ? random.nextInt(2) : 1; // in a ring of three all are neighbours
                     case LOSSY -> AffectedLinks.random(random, members).argument(10 + random.nextInt(300));
-                    case MEMBER_JOINS, MEMBER_REPLACED -> random.nextInt(2);
+                    case MEMBER_JOINS, MEMBER_REPLACED, DRAIN -> random.nextInt(2);
+                    case GRACEFUL_STOP -> random.nextInt(3);
+                    case VOTERS_SET -> random.nextBoolean() ? 3 : 5;
+                    case DETECTOR_LIES -> random.nextInt(FailureDetector.Lie.values().length);
+                    case FAULT_IN_CHANGE -> random.nextInt(ChangeFault.values().length);
                     case SLOW_NET -> AffectedLinks.random(random, members).argument(1 << random.nextInt(10));
                     default -> 0;
                 };

@@ -5,6 +5,7 @@ import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.cluster.NetworkFaults;
+import io.actd.simulation.cluster.SecondCluster;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -14,7 +15,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +74,7 @@ public final class Nemesis {
     private final List<Runnable> toUndo = new ArrayList<>();
     private long clusterWideLosses;
     private boolean finished;
+    private @Nullable ManagedFaults managed;
 
     /**
      * Creates a nemesis without faults.
@@ -93,6 +97,11 @@ public final class Nemesis {
         this.network = network;
         this.queue = queue;
         this.process = new VirtualProcess("!", queue, 1);
+    }
+
+    /** Enables the faults of a managed cluster. */
+    public void use(ManagedFaults faults) {
+        managed = faults;
     }
 
     /** Schedules all faults. Those at time 0 start immediately, before any host does. */
@@ -158,7 +167,7 @@ public final class Nemesis {
                 .toList();
     }
 
-    private void begin(Fault fault) {
+    void begin(Fault fault) {
         var host = target(fault);
         if (finished || host == null) return;
         stability.recordDisturbance();
@@ -169,14 +178,17 @@ public final class Nemesis {
             case POWER_LOSS_OF_ALL -> countIf(powerOffAll(), fault);
             case CRASH_AT_FAILPOINT -> crashAt(host, fault);
             case CRASH_IN_FIRST_START -> crashInFirstStart(host, fault);
-            case OFF -> countIf(switchOff(host, fault), fault);
+            case OFF -> countIf(switchOff(host, fault, () -> host.stop(ExitCause.KILLED)), fault);
             case DROP_CLIENT_CALLS -> dropCalls(host, fault);
             case PAUSE -> pause(host, fault);
             case SLOW_DISK -> slowDisk(host, fault);
             case DISK_ERRORS -> failDisk(host, fault);
             case DISK_FULL -> fillDisk(host, fault);
             case FLIPPED_BIT -> flipBit(host, fault);
-            case DISK_LOST -> lostDisks.lose(host, () -> count(fault));
+            case DISK_LOST -> {
+                if (managed == null) lostDisks.lose(host, () -> count(fault));
+                else managed.begin(fault, host);
+            }
             case DISKS_MISSING -> countIf(loseDisksTemporarily(host, fault), fault);
             case DISK_CLONED -> countIf(cloneDisk(host, fault), fault);
             case DISK_ROLLBACK -> rollBackLater(host, fault);
@@ -191,15 +203,28 @@ public final class Nemesis {
             case MEMBER_LEAVES -> changes.leave(host, () -> count(fault));
             case MEMBER_JOINS -> changes.join(fault.argument() % 2 == 0, () -> count(fault));
             case MEMBER_REPLACED -> changes.replace(host, fault.argument() % 2 == 0, () -> count(fault));
+            case PROCESS_DIES,
+                    PROCESS_STARTS,
+                    GRACEFUL_STOP,
+                    ZONE_OFF,
+                    DRAIN,
+                    POLICY_PAUSED,
+                    VOTERS_SET,
+                    DETECTOR_LIES,
+                    FAULT_IN_CHANGE -> Objects.requireNonNull(managed).begin(fault, host);
+            case SECOND_CLUSTER -> {
+                var second = new SecondCluster(hosts, queue);
+                undoAfter(fault, () -> countIf(second.meetFirstAndStop(), fault));
+            }
         }
     }
 
     /** Counts a fault whose effect is known at once. The others count themselves later. */
-    private void countIf(boolean effective, Fault fault) {
+    void countIf(boolean effective, Fault fault) {
         if (effective) count(fault);
     }
 
-    private void count(Fault fault) {
+    void count(Fault fault) {
         effectiveFaults.merge(fault.kind(), 1, Integer::sum);
     }
 
@@ -212,14 +237,10 @@ public final class Nemesis {
     }
 
     private @Nullable Host leader() {
-        for (var host : hosts) {
-            var api = host.api();
-            if (api != null && api.status().isLeader()) return host;
-        }
-        return null;
+        return hosts.stream().filter(Host::isLeader).findFirst().orElse(null);
     }
 
-    private void undoAfter(Fault fault, Runnable undo) {
+    void undoAfter(Fault fault, Runnable undo) {
         Runnable once = () -> {
             undo.run();
             stability.onFaultEnded();
@@ -311,9 +332,9 @@ public final class Nemesis {
         undoAfter(fault, paused::parkedTasks, paused::resume);
     }
 
-    private boolean switchOff(Host host, Fault fault) {
+    boolean switchOff(Host host, Fault fault, BooleanSupplier stop) {
         host.setPoweredOff(true);
-        boolean wasRunning = host.stop(ExitCause.KILLED);
+        boolean wasRunning = stop.getAsBoolean();
         undoAfter(fault, () -> {
             host.setPoweredOff(false);
             if (!host.isRunning() && host.shouldRun()) host.start();
@@ -362,10 +383,10 @@ public final class Nemesis {
     }
 
     private void partition(Fault fault, Host host) {
-        var all = hosts.stream().map(Host::memberId).toList();
+        var all = hosts.stream().map(Host::address).toList();
         var serving =
-                hosts.stream().filter(Host::isInService).map(Host::memberId).toList();
-        var links = Partitions.of(fault, host.memberId(), all, serving);
+                hosts.stream().filter(Host::isInService).map(Host::address).toList();
+        var links = Partitions.of(fault, host.address(), all, serving);
         links.forEach(network::disconnect);
         LongSupplier lost =
                 () -> links.stream().mapToLong(network::droppedByPartition).sum();

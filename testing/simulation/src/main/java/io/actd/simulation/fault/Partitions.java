@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
-/** Computes the disconnected links for each kind of partition. Hosts are identified by their member ids. */
+/** Computes the disconnected links for each kind of partition. Hosts are identified by their addresses. */
 final class Partitions {
     private Partitions() {}
 

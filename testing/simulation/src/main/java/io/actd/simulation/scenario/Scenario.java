@@ -1,8 +1,11 @@
 package io.actd.simulation.scenario;
 
+import io.actd.protocol.extension.MembershipSettings;
 import io.actd.simulation.InjectedBug;
+import io.actd.simulation.ManagedPlan;
 import io.actd.simulation.Plan;
 import io.actd.simulation.check.CoverageEvent;
+import io.actd.simulation.check.Expectation;
 import io.actd.simulation.client.Workload;
 import io.actd.simulation.fault.Fault;
 import io.actd.simulation.fault.Fault.Kind;
@@ -86,6 +89,11 @@ public final class Scenario {
 
     private final List<Rounds> rounds = new ArrayList<>();
     private final List<Fault> minority = new ArrayList<>();
+    private final List<Fault> fixed = new ArrayList<>();
+    private final List<Expectation> expectations = new ArrayList<>();
+    private final MembershipSettings.Builder membership =
+            MembershipSettings.newBuilder().setVoterGraceMillis(3_000).setReplicaGraceMillis(15_000);
+    private String zones = "";
     private int members = 3;
     private int spares;
     private int seconds = 40;
@@ -117,6 +125,40 @@ public final class Scenario {
 
     Scenario spares(int count) {
         spares = count;
+        return this;
+    }
+
+    /** Makes the membership managed, with a light load, and grace periods of 3 s for voters and 15 s for replicas. */
+    Scenario managed(int voters, int processes, int durationSeconds) {
+        membership.setVoters(voters);
+        return spares(processes - members)
+                .durationSeconds(durationSeconds)
+                .clients(3, Workload.Mix.MIXED, 150)
+                .pauses(200);
+    }
+
+    /** Sets the zones, with one letter for each host. */
+    Scenario zones(String letters) {
+        zones = letters;
+        return this;
+    }
+
+    Scenario replicaGrace(int millis) {
+        membership.setReplicaGraceMillis(millis);
+        return this;
+    }
+
+    /** Sets what must hold in every run with managed membership. */
+    Scenario expects(Expectation... all) {
+        expectations.addAll(List.of(all));
+        return this;
+    }
+
+    /** Takes these steps once, at exactly their times. */
+    Scenario once(Step... steps) {
+        for (var step : steps)
+            fixed.add(new Fault(
+                    step.atMillis() * MILLI, step.kind(), step.host(), step.durationMillis() * MILLI, step.argument()));
         return this;
     }
 
@@ -207,7 +249,7 @@ public final class Scenario {
     /** The plan of this scenario for one seed. */
     public Plan plan(long seed) {
         var random = new SplittableRandom(seed ^ name.hashCode());
-        var faults = new ArrayList<Fault>();
+        var faults = new ArrayList<>(fixed);
         for (var series : rounds) draw(series, random, faults);
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         var clients = new Plan.Clients(
@@ -231,6 +273,9 @@ public final class Scenario {
                 catchupEntries,
                 minority,
                 InjectedBug.NONE,
-                faults);
+                faults,
+                membership.hasVoters()
+                        ? new ManagedPlan(membership.build(), zones, members + spares, expectations)
+                        : null);
     }
 }

@@ -23,6 +23,7 @@ public final class Scenarios {
         scenarios.addLeaderFault("leader-cannot-send", "the leader can receive but not send", Kind.ISOLATE_OUTBOUND);
         scenarios.addLeaderFault("lost-link", "the leader is disconnected from one follower", Kind.DISCONNECT_PAIR);
         scenarios.addLeaderFault("no-calls", "clients cannot reach the leader", Kind.DROP_CLIENT_CALLS);
+        ManagedScenarios.addTo(scenarios);
         return scenarios.all;
     }
 

@@ -116,7 +116,7 @@ public final class VirtualProcess {
     }
 
     /** See {@link RunQueue#afterBlocking}. */
-    void afterBlocking(Runnable run) {
+    public void afterBlocking(Runnable run) {
         queue.afterBlocking(this, run);
     }
 

@@ -231,6 +231,6 @@ public final class Soak implements Callable<Integer> {
     }
 
     private Plan plan(long s) {
-        return Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
+        return members == 0 ? Plan.of(s) : Plan.mixed(s, members);
     }
 }

@@ -3,6 +3,7 @@ package io.actd.simulation.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.simulation.Simulation;
 import io.actd.simulation.runner.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scenarios, and tests that each reaches its situation and violates no invariant. */
 class ScenariosTest {
@@ -49,6 +51,22 @@ class ScenariosTest {
         var failures = result.failures().stream().map(Failure::toString).toList();
         assertEquals(List.of(), failures);
         assertEquals(List.of(), result.unmetRequirements());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one-survivor", "standby-fails", "demoted-leader", "scale-down"})
+    void shortManagedScenario_meetsItsExpectations(String name) {
+        assertEquals(List.of(), Simulation.run(Scenarios.named(name).plan(1)).violations());
+    }
+
+    @Test
+    void managedScenario_isInTheTrackRecord() throws IOException {
+        var record = Files.readString(Path.of("../../docs/design/track-record.md"));
+        var unlisted = Scenarios.all().stream()
+                .filter(scenario -> scenario.plan(1).managed() != null)
+                .map(scenario -> scenario.name)
+                .filter(name -> !record.contains("| `" + name + "` |"));
+        assertEquals(List.of(), unlisted.toList());
     }
 
     @Test
