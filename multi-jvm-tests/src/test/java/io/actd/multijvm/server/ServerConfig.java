@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * The flags of one server; addresses and directory stay the same over restarts.
  *
- * @param initialCluster value of the flag {@code --initial-cluster}; empty for a cluster of one
+ * @param initialCluster value of the flag {@code --initial-cluster}; empty for a cluster of one, or with managed membership
  * @param launcher words before the command, such as {@code nice}
  */
 public record ServerConfig(
@@ -144,6 +144,7 @@ public record ServerConfig(
         String cluster = initialCluster.isEmpty() ? name + "=" + peerUrl() : initialCluster;
         var flags = MemberFlags.of(name, dataDir, clientUrl(), peerUrl(), cluster);
         flags.put("listen-peer-urls", address.url(address.peerPort()));
+        if (initialCluster.isEmpty() && MemberFlags.isManaged(extraFlags)) flags.remove("initial-cluster");
         flags.put("logger", "zap");
         args.addAll(MemberFlags.arguments(flags));
         if (address.tls()) args.addAll(Certificates.memberFlags());
