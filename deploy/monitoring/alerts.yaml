@@ -29,6 +29,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The replica or learner {{ $labels.instance }} has no leader"
+      - alert: ActdOutOfService
+        expr: actd_out_of_service{job="actd"} == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejects clients: it is corrupt, or a replica without space"
       - alert: ActdTooFewVoters
         expr: max by (job) (actd_cluster_voters_connected{job="actd"}) < max by (job) (actd_cluster_voters_wanted{job="actd"})
         for: 10m

@@ -58,6 +58,10 @@ final class MemberGauges {
 
     private void registerMembershipGauges() {
         registerGauge(
+                "actd_out_of_service",
+                "Whether this member rejects clients because it is corrupt, or a replica without space.",
+                m -> m.serviceError() == null ? 0 : 1);
+        registerGauge(
                 "actd_cluster_voters",
                 "Voters.",
                 m -> m.state().membership().voters().size());
