@@ -16,6 +16,10 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.testkit.Ports;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +44,7 @@ public final class ClusterMember implements ServerEndpoint {
     private final ExpectedExits exits = new ExpectedExits();
     private final @Nullable FakeTime clock;
     private final @Nullable PowerLossDisk disk;
-    private ServerProcess process;
+    private volatile ServerProcess process;
     private boolean paused;
     private int wiped;
     private long id;
@@ -115,8 +119,17 @@ public final class ClusterMember implements ServerEndpoint {
 
     /** Stops the member with SIGTERM, and returns once it has exited. */
     public void stop() {
+        beginStop();
+        awaitStopped();
+    }
+
+    void beginStop() {
         exits.expectExit(process);
-        exits.assertExitStatus(process, process.terminate(), ExpectedExits.TERMINATED);
+        process.signal("TERM");
+    }
+
+    void awaitStopped() {
+        exits.assertExitStatus(process, process.awaitExit(), ExpectedExits.TERMINATED);
         faults.record(FaultCounters.Kind.STOP);
     }
 
@@ -249,6 +262,14 @@ public final class ClusterMember implements ServerEndpoint {
         process.awaitReady();
     }
 
+    /** Waits until the process listens for peers, which it does before it is a member. */
+    void awaitPeerPort() {
+        Await.pollSlowly(this + " listens for peers", TIMEOUT.multipliedBy(3), () -> {
+            exits.expectRunning(process);
+            return Optional.of(config().peerPort()).filter(Ports::isOpen);
+        });
+    }
+
     /** Deletes all data of the member, which must be down. */
     public void wipe() {
         if (process.isAlive()) {
@@ -285,6 +306,7 @@ public final class ClusterMember implements ServerEndpoint {
         exits.expectRunning(process);
         process.close();
         process = servers.launch(config);
+        id = 0;
     }
 
     ServerConfig config() {
@@ -315,6 +337,16 @@ public final class ClusterMember implements ServerEndpoint {
             StatusResponse status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             id = status.getHeader().getMemberId();
             return Optional.of(status);
+        } catch (StatusRuntimeException notNow) {
+            return Optional.empty();
+        }
+    }
+
+    /** The status of all members as this one sees it, if it responds in time. */
+    Optional<ClusterStatusResponse> clusterStatus() {
+        try (EtcdClient client = connect()) {
+            return Optional.of(
+                    client.call(ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance()));
         } catch (StatusRuntimeException notNow) {
             return Optional.empty();
         }

@@ -137,13 +137,21 @@ final class ClusterProcesses implements AutoCloseable {
         for (int i = 1; i <= settings.size(); i++) {
             configs.add(configure("m" + i));
         }
+        ServerConfig.cluster(configs, commonFlags().toArray(String[]::new)).forEach(this::start);
+    }
+
+    List<String> commonFlags() {
         List<String> all = new ArrayList<>(List.of("--initial-cluster-token", TOKEN, PROGRESS));
         all.addAll(settings.flags());
-        ServerConfig.cluster(configs, all.toArray(String[]::new)).forEach(this::start);
+        return all;
+    }
+
+    Path newDirectory() {
+        return servers.newDirectory();
     }
 
     /** Chooses the ports and the directory of a member, and starts its proxy if it needs one. */
-    private ServerConfig configure(String name) {
+    ServerConfig configure(String name) {
         ServerConfig config = servers.configure(settings.program());
         return switch (settings.wiring()) {
             case DIRECT -> config.in("", name);
@@ -177,7 +185,8 @@ final class ClusterProcesses implements AutoCloseable {
         return namespaces;
     }
 
-    private ClusterMember start(ServerConfig usual) {
+    /** Starts a member without waiting for it. */
+    ClusterMember start(ServerConfig usual) {
         ServerConfig config = settings.diskMebibytes() > 0 ? onSmallDisk(usual) : usual;
         if (settings.powerLossDisks()) {
             powerLossDisks.put(

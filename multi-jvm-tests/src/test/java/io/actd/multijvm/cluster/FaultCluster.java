@@ -106,6 +106,17 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
 
     /** Starts members {@code m1}, {@code m2}… and returns once all serve clients. */
     public FaultCluster start(int size, String... flags) {
+        configure(size, flags).awaitReady();
+        return this;
+    }
+
+    /** Prepares this many directly connected processes with managed membership, and starts none. */
+    public ManagedCluster managed(int size, String... flags) {
+        Assumptions.assumeTrue(program == ServerUnderTest.ACTD, "only actd manages its membership");
+        return new ManagedCluster(direct().dedicated().configure(size, flags), size);
+    }
+
+    private ClusterProcesses configure(int size, String... flags) {
         processes = ClusterProcesses.of(new ClusterProcesses.Settings(
                 size,
                 program,
@@ -116,8 +127,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
                 fakeClockMember,
                 dedicated,
                 List.of(flags)));
-        processes.awaitReady();
-        return this;
+        return processes;
     }
 
     private ClusterProcesses processes() {
@@ -156,7 +166,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         return SEED;
     }
 
-    /** All members, in the order of their names. */
+    /** All members, in the order of their first start. */
     public List<ClusterMember> members() {
         return List.copyOf(processes().members());
     }
@@ -322,6 +332,12 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     /** Kills all members at once. */
     public void killAll() {
         members().parallelStream().forEach(ClusterMember::kill);
+    }
+
+    /** Sends SIGTERM to these members at once, and returns when they have exited. */
+    public void stopAtOnce(List<ClusterMember> stopping) {
+        stopping.forEach(ClusterMember::beginStop);
+        stopping.forEach(ClusterMember::awaitStopped);
     }
 
     /** Cuts the power of all members at once. */

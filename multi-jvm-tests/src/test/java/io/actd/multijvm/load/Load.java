@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,7 @@ public final class Load {
     private final CompactingClient compactor;
     private volatile @Nullable JetcdApplication jetcd;
     private Duration leaseDelay = Duration.ZERO;
+    private volatile Duration thinkTime = Duration.ZERO;
     private volatile boolean clientsStopped;
     private long endNanos; // when the last watch stopped
 
@@ -214,6 +216,12 @@ public final class Load {
         return this;
     }
 
+    /** Makes the clients that wait for each response pause this long between calls, which leaves CPU time to starting members. */
+    public Load thinkTime(Duration pause) {
+        thinkTime = pause;
+        return this;
+    }
+
     /** Allows leases to expire later by this delay. */
     public Load allowLeaseExpiryDelay(Duration delay) {
         leaseDelay = delay;
@@ -273,10 +281,14 @@ public final class Load {
     }
 
     private void start(String what, RecordingClient client, BooleanSupplier step) {
+        BooleanSupplier paced = () -> {
+            LockSupport.parkNanos(thinkTime.toNanos());
+            return step.getAsBoolean();
+        };
         clients.add(Thread.ofPlatform()
                 .daemon()
                 .name(what + " " + client.number())
-                .start(() -> client.repeat(step, () -> clientsStopped)));
+                .start(() -> client.repeat(paced, () -> clientsStopped)));
     }
 
     /** Waits until this many writes that begin from now on are acknowledged. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  */
 public final class Servers
         implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, TestExecutionExceptionHandler {
-    private static final int KEPT_LOGS = 4;
+    private static final int KEPT_LOGS = 10;
     private static final Path KEPT = Path.of(System.getProperty("kept.logs", "target/e2e-logs"));
 
     private final List<ServerProcess> servers = new ArrayList<>();

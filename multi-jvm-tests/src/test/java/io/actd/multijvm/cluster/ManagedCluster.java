@@ -1,0 +1,161 @@
+package io.actd.multijvm.cluster;
+
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.extension.MembershipEvent;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Polling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The processes {@code m1}, {@code m2}… of a cluster with managed membership and three voters, of which the first three are
+ * the initial members. Their command lines differ only in name, zone, directory and ports.
+ *
+ * <p>This class only starts processes and reads the cluster's status. It sends no administrative request.
+ */
+public final class ManagedCluster {
+    private static final int VOTERS = 3;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+
+    private final ClusterProcesses processes;
+    private final SequencedMap<String, ServerConfig> unstarted = new LinkedHashMap<>();
+
+    /** Reserves the addresses of this many processes, and starts none. */
+    ManagedCluster(ClusterProcesses processes, int size) {
+        this.processes = processes;
+        var configs = IntStream.rangeClosed(1, size)
+                .mapToObj(i -> processes.configure("m" + i))
+                .toList();
+        var common = new ArrayList<>(processes.commonFlags());
+        common.addAll(MemberFlags.managed(
+                configs.stream().limit(VOTERS).map(ServerConfig::name).toList(),
+                configs.stream().map(ServerConfig::peerUrl).toList(),
+                processes.newDirectory()));
+        for (var config : configs)
+            unstarted.put(config.name(), config.in("", config.name(), common.toArray(String[]::new)));
+    }
+
+    /** Assigns these zones to {@code m1}, {@code m2}… before they start. */
+    public ManagedCluster inZones(String... zones) {
+        var next = List.of(zones).iterator();
+        unstarted.replaceAll((name, config) -> config.with("--zone=" + next.next()));
+        return this;
+    }
+
+    /** Starts all processes at once, and returns when the cluster {@linkplain #awaitHealthy is healthy}. */
+    public ManagedCluster start() {
+        return launch(unstarted.keySet().toArray(String[]::new)).awaitHealthy();
+    }
+
+    /** Starts these processes at once, and returns when they look for the cluster or have found it. */
+    public ManagedCluster launch(String... names) {
+        var started = Stream.of(names)
+                .map(name -> processes.start(Objects.requireNonNull(unstarted.remove(name))))
+                .toList();
+        started.forEach(ClusterMember::awaitPeerPort);
+        return this;
+    }
+
+    /** Starts the next process, with its own name, addresses and empty disk. The clients of the killed member move to it. */
+    public void launchInPlaceOf(ClusterMember killed) {
+        killed.launch(unstarted.pollFirstEntry().getValue());
+    }
+
+    /** Waits until all running processes serve as members of one cluster, which has three voters, all of them running. */
+    public ManagedCluster awaitHealthy() {
+        running().forEach(ClusterMember::awaitReady);
+        await("three running voters", status -> {
+            var responding = status.getMembersList().stream().filter(member -> member.getAppliedIndex() > 0);
+            return responding.count() == running().size()
+                    && votersOf(status).count() == VOTERS
+                    && runningVoters(status).size() == VOTERS;
+        });
+        return this;
+    }
+
+    /** Waits until the cluster has one voter for each of these zones, which must be sorted. */
+    public void awaitVotersIn(String... zones) {
+        await("voters in " + List.of(zones), status -> votersOf(status)
+                .map(MemberStatus::getZone)
+                .sorted()
+                .toList()
+                .equals(List.of(zones)));
+    }
+
+    /** Waits until exactly these are the members. */
+    public void awaitMembers(String... names) {
+        await("the members " + List.of(names), status -> status.getMembersList().stream()
+                .map(member -> member.getMember().getName())
+                .collect(Collectors.toSet())
+                .equals(Set.of(names)));
+    }
+
+    /** The running voters, the leader first. */
+    public List<ClusterMember> voters() {
+        return runningVoters(status());
+    }
+
+    /** The members of this zone. */
+    public List<ClusterMember> zone(String zone) {
+        return processes.members().stream()
+                .filter(member -> member.config().extraFlags().contains("--zone=" + zone))
+                .toList();
+    }
+
+    /** The membership changes so far, oldest first. */
+    public List<MembershipEvent> events() {
+        return status().getManaged().getEventsList();
+    }
+
+    private List<ClusterMember> running() {
+        return processes.members().stream().filter(ClusterMember::isAlive).toList();
+    }
+
+    private List<ClusterMember> runningVoters(ClusterStatusResponse status) {
+        return votersOf(status)
+                .map(MemberStatus::getMember)
+                .sorted(Comparator.comparing(voter -> voter.getID() != status.getLeader()))
+                .flatMap(voter ->
+                        running().stream().filter(member -> member.name().equals(voter.getName())))
+                .toList();
+    }
+
+    private static Stream<MemberStatus> votersOf(ClusterStatusResponse status) {
+        return status.getMembersList().stream()
+                .filter(member -> !member.getMember().getIsLearner());
+    }
+
+    private ClusterStatusResponse status() {
+        return await("a leader", status -> true);
+    }
+
+    private ClusterStatusResponse await(String what, Predicate<ClusterStatusResponse> condition) {
+        try {
+            return Polling.await(
+                    what, TIMEOUT, POLL_INTERVAL, () -> statusAtLeader().filter(condition));
+        } catch (AssertionError timeout) {
+            throw new AssertionError(timeout.getMessage() + "; the leader reports " + statusAtLeader(), timeout);
+        }
+    }
+
+    private Optional<ClusterStatusResponse> statusAtLeader() {
+        return running().stream()
+                .flatMap(member -> member.clusterStatus().stream())
+                .filter(status -> status.getLeader() == status.getHeader().getMemberId())
+                .findFirst();
+    }
+}
