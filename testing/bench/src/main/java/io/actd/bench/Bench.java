@@ -51,7 +51,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--rounds",
             description =
-                    "measured rounds (default: 2; with --start 3; with --kubernetes 1, and twice as many of update)")
+                    "measured rounds (default: 2; with --start 3; with --managed 4; with --kubernetes 1, and twice as many of update)")
     private Optional<Integer> roundsOption = Optional.empty();
 
     @Option(
@@ -97,6 +97,18 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--servers", split = ",", description = "with --fairness: the servers to run (default: actd,etcd)")
     private List<String> servers = List.of("actd", "etcd");
 
+    @Option(
+            names = "--managed",
+            description =
+                    "measure instead five members of actd with managed membership. --only selects from watchers (on replicas) and repair (of killed voters)")
+    private boolean managed;
+
+    @Option(
+            names = "--store-mib",
+            split = ",",
+            description = "with --managed: the sizes of the store for repair (default: 0,256)")
+    private List<Integer> storeMib = List.of(0, 256);
+
     private final PrintStream out = System.out;
 
     /** Runs the benchmark; see {@code --help}. */
@@ -121,6 +133,8 @@ public final class Bench implements Callable<Integer> {
         var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
         if (fairness) {
             compareFairness(startActd, startEtcd, results);
+        } else if (managed) {
+            measureManaged(workDir, results);
         } else if (restart) {
             RestartBenchmark.compare(startActd, startEtcd, out);
         } else if (start) {
@@ -185,6 +199,24 @@ public final class Bench implements Callable<Integer> {
                 report.tables());
         out.print(section);
         if (report.isComplete()) results.replace("fairness", section);
+    }
+
+    private void measureManaged(Path workDir, ResultsFile results) throws Exception {
+        ServerUnderTest.Starter starter = size -> new ServerUnderTest("actd", size, 23790, false, workDir)
+                .startManaged(actd, flags, RepairBenchmark.GRACE_PERIOD);
+        if (only.matcher("watchers").find()) {
+            var benchmark =
+                    new ReplicaBenchmark(secondsOption.orElse(5), roundsOption.orElse(4), warmUpOption.orElse(30));
+            try (var cluster = starter.start(5)) {
+                results.add("managed-watchers", benchmark.run(cluster));
+            }
+        }
+        if (!only.matcher("repair").find()) return;
+        for (int mib : storeMib) {
+            try (var cluster = starter.start(5)) {
+                results.add("managed-repair", new RepairBenchmark(cluster).run(mib));
+            }
+        }
     }
 
     private boolean usesTls() {

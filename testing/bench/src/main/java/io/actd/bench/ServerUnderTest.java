@@ -5,9 +5,11 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
+import io.actd.testkit.Ports;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -15,8 +17,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +29,9 @@ import java.util.stream.IntStream;
 
 /** A server under test: one process or a cluster, with new data directories, on the loopback interface. */
 final class ServerUnderTest implements AutoCloseable {
+    /** The number of voters with managed membership. */
+    static final int VOTERS = 3;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     final String name;
@@ -45,8 +48,9 @@ final class ServerUnderTest implements AutoCloseable {
     ServerUnderTest(String name, int members, int firstPort, boolean tls, Path workDir) throws IOException {
         this.name = name;
         this.tls = tls;
-        this.clientPorts =
-                IntStream.range(0, members).mapToObj(i -> firstPort + 2 * i).toList();
+        this.clientPorts = IntStream.range(0, members)
+                .mapToObj(i -> firstPort + 2 * i)
+                .collect(Collectors.toCollection(ArrayList::new));
         this.workDir = workDir;
         this.dataDir = Files.createTempDirectory(workDir, name);
     }
@@ -62,6 +66,7 @@ final class ServerUnderTest implements AutoCloseable {
         long startNanos = System.nanoTime();
         for (int port : clientPorts) {
             var member = MemberFlags.of(name + port, dataDir.resolve("data" + port), url(port), url(port + 1), cluster);
+            if (MemberFlags.isManaged(flags)) member.remove("initial-cluster");
             var line = new ArrayList<>(common);
             line.addAll(MemberFlags.arguments(member));
             line.addAll(flags);
@@ -71,6 +76,25 @@ final class ServerUnderTest implements AutoCloseable {
         startMillis = (System.nanoTime() - startNanos) / 1_000_000;
         System.err.printf("%s serves after %d ms%s%n", name, startMillis, usesAotCache() ? ", with an AOT cache" : "");
         return this;
+    }
+
+    /** Like {@link #start}, with managed membership. */
+    ServerUnderTest startManaged(String command, List<String> flags, Duration gracePeriod)
+            throws IOException, InterruptedException {
+        var all = new ArrayList<>(MemberFlags.managed(
+                clientPorts.stream().limit(VOTERS).map(port -> name + port).toList(),
+                clientPorts.stream().map(port -> url(port + 1)).toList(),
+                dataDir));
+        all.add("--voter-grace-period=" + gracePeriod.toSeconds() + "s");
+        all.addAll(flags);
+        return start(command, all);
+    }
+
+    /** Kills the member with this client port for good. */
+    void kill(int port) {
+        int member = clientPorts.indexOf(port);
+        clientPorts.remove(member);
+        processes.remove(member).close();
     }
 
     /** Stops all members with SIGTERM, starts them again, and waits until they serve. */
@@ -93,16 +117,8 @@ final class ServerUnderTest implements AutoCloseable {
         var process = processes.get(member);
         Polling.await(name + " serves", TIMEOUT, Duration.ofMillis(5), () -> {
             if (!process.isAlive()) throw new IllegalStateException(name + " exited, see " + process.logFile());
-            return Optional.of(clientPorts.get(member)).filter(port -> isOpen(port) && (tls || acceptsPut(port)));
+            return Optional.of(clientPorts.get(member)).filter(port -> Ports.isOpen(port) && (tls || acceptsPut(port)));
         });
-    }
-
-    private static boolean isOpen(int port) {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-        } catch (IOException refused) {
-            return false;
-        }
     }
 
     private static boolean acceptsPut(int port) {
@@ -151,12 +167,15 @@ final class ServerUnderTest implements AutoCloseable {
 
     /** The leader's term, which every election raises. */
     long term() {
-        return call(leaderPort(), MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                .getRaftTerm();
+        return status(leaderPort()).getRaftTerm();
+    }
+
+    static StatusResponse status(int port) {
+        return call(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
     private static boolean isLeader(int port) {
-        var status = call(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        var status = status(port);
         return status.getLeader() == status.getHeader().getMemberId();
     }
 
@@ -165,7 +184,9 @@ final class ServerUnderTest implements AutoCloseable {
         return switch (members) {
             case LEADER -> List.of(leaderPort());
             case FOLLOWER -> List.of(clientPorts.get((clientPorts.indexOf(leaderPort()) + 1) % clientPorts.size()));
-            case ALL -> clientPorts;
+            case REPLICAS ->
+                clientPorts.stream().filter(port -> status(port).getIsLearner()).toList();
+            case ALL -> List.copyOf(clientPorts);
         };
     }
 
@@ -178,6 +199,7 @@ final class ServerUnderTest implements AutoCloseable {
     enum Members {
         LEADER,
         FOLLOWER,
+        REPLICAS,
         ALL
     }
 
@@ -186,6 +208,12 @@ final class ServerUnderTest implements AutoCloseable {
         return new ResourceUsage(processes.stream()
                 .map(process -> Path.of("/proc/" + process.pid()))
                 .toList());
+    }
+
+    /** Begins to measure the member with this client port. */
+    ResourceUsage usage(int port) throws IOException {
+        return new ResourceUsage(List.of(
+                Path.of("/proc/" + processes.get(clientPorts.indexOf(port)).pid())));
     }
 
     /** The time from the first launch of the members until all served. */
