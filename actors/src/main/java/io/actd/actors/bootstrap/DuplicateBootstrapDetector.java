@@ -62,7 +62,10 @@ public record DuplicateBootstrapDetector(
         boolean same = other.id() == clusterId || NamedBootstrap.clusterId(response.getFlags()) == clusterId;
         long since = other.incarnation().sinceMillis();
         boolean older = other.incarnationId() != incarnation.id() && since != 0 && since < incarnation.sinceMillis();
-        return same && older ? liveness(described) : Evidence.NONE;
+        if (!same || !older) return Evidence.NONE;
+// Disks left over from a deleted installation can elect a leader too, but they were not running when this cluster began.
+boolean revived = age.compareTo(RECENT) >= 0 && described.uptimeSeconds() < age.toSeconds();
+return revived ? Evidence.STALE_PEER : liveness(described);
     }
 
     private Evidence liveness(Described response) {

@@ -112,10 +112,9 @@ public final class JoinAcceptor {
         var given = settings(sender.getVoters(), sender.getLeaderZone());
         var current = settings(
                 managed.getSettings().getVoters(), managed.getSettings().getLeaderZone());
-        var initial = settings(
-                managed.getInitialSettings().getVoters(),
-                managed.getInitialSettings().getLeaderZone());
-        return !managed.hasSettings() || given.equals(current) || given.equals(initial)
+        var accepted = List.of(managed.getSettings(), managed.getInitialSettings());
+boolean agrees = accepted.stream().anyMatch(each -> each.getVoters() == sender.getVoters()) && accepted.stream().anyMatch(each -> each.getLeaderZone().equals(sender.getLeaderZone()));
+return !managed.hasSettings() || agrees
                 ? null
                 : reject(Kind.PERMANENT, "conflicting settings: the cluster has " + current + ", this member " + given);
     }

@@ -86,7 +86,15 @@ class DuplicateBootstrapDetectorTest {
     }
 
     @Test
-    void managedClusterWithAnotherId_provesNothing() {
+void oldDisksStartedBesideAnEstablishedManagedCluster_doNotStopIt() {
+age = Duration.ofDays(1);
+uptimeSeconds = 60;
+assertEquals(STALE_PEER, managedEvidence());
+uptimeSeconds = age.toSeconds() + 60;
+assertEquals(LIVE_CLUSTER, managedEvidence());
+}
+
+@Test void managedClusterWithAnotherId_provesNothing() {
         otherClusterId = 8;
         assertEquals(NONE, managedEvidence());
     }

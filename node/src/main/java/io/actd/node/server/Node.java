@@ -114,7 +114,7 @@ public final class Node {
         this.duplicateBootstrap = new DuplicateBootstrapMonitor(
                 new ClusterInfoClient(network), config, environment, () -> readyMember() != null);
         this.identityResolver = new IdentityResolver(config, environment, new ClusterInfoClient(network));
-        this.restarter = new NodeRestarter(host);
+        this.restarter = new NodeRestarter(host, this::shutDown);
     }
 
     private void watchSystem() throws StartupException {
@@ -276,7 +276,7 @@ public final class Node {
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         addShutdownTasks(openedMember, clients);
         startHealthChecks();
-        host.beforeServing(this::stop);
+        host.beforeServing(restarter::stop);
         listeners.openClients(clients);
     }
 
@@ -305,11 +305,7 @@ public final class Node {
     }
 
     private void restart(Callable<Node> launch) {
-        if (stopping) return;
-        restarter.begin(() -> {
-            shutDown();
-            return launch.call();
-        });
+        if (!stopping) restarter.begin(launch);
     }
 
     /** Exits, or with managed membership joins again. A member that is starting leaves that decision to the leader, because its own state may be old. */
@@ -360,8 +356,7 @@ public final class Node {
 
     /** Shuts down gracefully, and blocks until everything is flushed and closed. Idempotent. */
     public void stop() {
-        restarter.cancel();
-        shutDown();
+        restarter.stop();
     }
 
     private void shutDown() {

@@ -12,22 +12,25 @@ final class NodeRestarter {
     private volatile boolean cancelled;
     private @Nullable Thread thread;
 
-    NodeRestarter(HostProcess host) {
+    /** Null once the node is replaced, so that this object does not keep its store in memory while the next one loads. */
+private volatile @Nullable Runnable shutDown;
+
+NodeRestarter(HostProcess host, Runnable shutDown) { this.shutDown = shutDown;
         this.host = host;
     }
 
     /**
-     * Runs {@code stopAndStart} on a new thread, unless the restart was cancelled or has begun. A failure is reported to the host
+     * Shuts the node down and runs {@code launch}, on a new thread, unless the restart was cancelled or has begun. A failure is reported to the host
      * process.
      */
-    synchronized void begin(Callable<Node> stopAndStart) {
+    synchronized void begin(Callable<Node> launch) {
         if (cancelled || thread != null) return;
         successor = new CompletableFuture<>();
         // Not a daemon: for a moment this is the member's only thread.
         thread = Thread.ofPlatform().name("actd-restart").daemon(false).start(() -> {
             Node started = null;
             try {
-                started = stopAndStart.call();
+                shutDownNode(); shutDown = null; started = launch.call();
             } catch (Throwable failure) {
                 boolean reported = failure instanceof StartupException startup && startup.isRemoval();
                 if (!cancelled && !reported) host.onExit(NodeExit.FAILED, StartupException.reason(failure));
@@ -42,12 +45,13 @@ final class NodeRestarter {
         return successor;
     }
 
-    /** Prevents or interrupts the restart, and stops the new node if there is one. Blocks until nothing of it runs. */
-    void cancel() {
+    /** Prevents or interrupts the restart, and stops the node and its successor. Blocks until nothing of them runs. */
+    void stop() {
         synchronized (this) {
             cancelled = true;
             if (thread != null && !successor.isDone()) thread.interrupt();
         }
-        successor.join().ifPresent(Node::stop);
-    }
+        successor.join().ifPresent(Node::stop); shutDownNode(); }
+
+private void shutDownNode() { var action = shutDown; if (action != null) action.run(); }
 }

@@ -65,13 +65,14 @@ record Security(
         var file = config.security().peerSecretFile();
         var secret = file.isPresent() ? readSecret(file.get()) : PeerSecret.NONE;
         var tls = config.security().peers();
-        boolean certificates = !tls.selfSigned()
+        var urls = Stream.of(config.urls().peers(), config.urls().advertisedPeers(), config.bootstrap().managed().map(ManagedFlags::discoveryUrls).orElse(List.of()));
+boolean certificates = !tls.selfSigned()
                 && tls.trust().trustedCa().isPresent()
-                && config.urls().peers().stream().allMatch(Url::secure);
+                && urls.flatMap(List::stream).allMatch(Url::secure);
         if (config.member().reconfiguration().managed() != null && !secret.isRequired() && !certificates) {
             throw new StartupException(
                     "--voters requires peer authentication: set --peer-secret-file (without the line \"none\"),"
-                            + " or use only https peer URLs with --peer-cert-file and --peer-trusted-ca-file");
+                            + " or use only https peer and discovery URLs with --peer-cert-file and --peer-trusted-ca-file");
         }
         if (file.isPresent() && !secret.isRequired())
             log.warn("--peer-secret-file has the line \"none\"; accepting peers without a secret");

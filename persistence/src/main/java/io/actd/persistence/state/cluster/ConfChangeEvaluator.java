@@ -44,6 +44,8 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
             next.removeZones(removedId);
             if (managed.getEvent().getAction() != MembershipEvent.Action.JOIN)
                 next.setMovingFrom(managed.getMovingFrom());
+// The replacement of a lost disk takes a vote away, which may complete a move.
+else if (cluster.membership().voters().size() == next.getSettings().getVoters()) next.clearMovingFrom();
         });
     }
 

@@ -142,8 +142,9 @@ public final class ManagedCommands {
             var managed = requireManaged(state);
             var name = request.getName();
             var members = ClusterTable.of(state).all();
-            var member =
-                    members.stream().filter(each -> each.getName().equals(name)).findFirst();
+            var named = members.stream().filter(each -> each.getName().equals(name)).toList();
+EtcdError.INVALID_REQUEST.throwIf(named.size() > 1 && !request.getCancel(), "several members have this name; restart one with another --name");
+var member = named.stream().findFirst();
             EtcdError.MEMBER_NOT_FOUND.throwIf(member.isEmpty() && !managed.isDrained(name));
             var drained = new ArrayList<>(managed.get().getDrainedList());
             if (request.getCancel()) drained.remove(name);
