@@ -63,9 +63,10 @@ public record DuplicateBootstrapDetector(
         long since = other.incarnation().sinceMillis();
         boolean older = other.incarnationId() != incarnation.id() && since != 0 && since < incarnation.sinceMillis();
         if (!same || !older) return Evidence.NONE;
-// Disks left over from a deleted installation can elect a leader too, but they were not running when this cluster began.
-boolean revived = age.compareTo(RECENT) >= 0 && described.uptimeSeconds() < age.toSeconds();
-return revived ? Evidence.STALE_PEER : liveness(described);
+        // Disks left over from a deleted installation can elect a leader too, but they were not running when this
+        // cluster began.
+        boolean revived = age.compareTo(RECENT) >= 0 && described.uptimeSeconds() < age.toSeconds();
+        return revived ? Evidence.STALE_PEER : liveness(described);
     }
 
     private Evidence liveness(Described response) {

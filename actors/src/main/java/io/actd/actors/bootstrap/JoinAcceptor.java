@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -113,8 +114,9 @@ public final class JoinAcceptor {
         var current = settings(
                 managed.getSettings().getVoters(), managed.getSettings().getLeaderZone());
         var accepted = List.of(managed.getSettings(), managed.getInitialSettings());
-boolean agrees = accepted.stream().anyMatch(each -> each.getVoters() == sender.getVoters()) && accepted.stream().anyMatch(each -> each.getLeaderZone().equals(sender.getLeaderZone()));
-return !managed.hasSettings() || agrees
+        boolean agrees = accepted.stream().anyMatch(each -> each.getVoters() == sender.getVoters())
+                && accepted.stream().anyMatch(each -> each.getLeaderZone().equals(sender.getLeaderZone()));
+        return !managed.hasSettings() || agrees
                 ? null
                 : reject(Kind.PERMANENT, "conflicting settings: the cluster has " + current + ", this member " + given);
     }

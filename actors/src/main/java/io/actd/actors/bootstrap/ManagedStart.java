@@ -313,8 +313,9 @@ public final class ManagedStart {
         if (incarnations.size() > 1)
             return "they belong to different cluster incarnations: " + String.join("; ", incarnations)
                     + ". Stop the members of the wrong one, or start them with empty data directories";
-        if (rejoins != null && incarnations.isEmpty()) return "no member of its cluster responds; if it was the only member, restore a backup";
-var missing = new TreeSet<>(flags.getInitialMembersList());
+        if (rejoins != null && incarnations.isEmpty())
+            return "no member of its cluster responds; if it was the only member, restore a backup";
+        var missing = new TreeSet<>(flags.getInitialMembersList());
         missing.remove(flags.getName());
         for (var entry : responses.entrySet()) {
             var response = entry.getValue();

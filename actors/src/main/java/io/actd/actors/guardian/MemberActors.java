@@ -141,10 +141,9 @@ final class MemberActors {
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
-    /** Starts the manager unless the membership is manual, and returns the receiver of Pekko Cluster's view. */
+    /** Starts the manager, since the log may turn on managed membership at any time. Returns the receiver of Pekko Cluster's view. */
     private Consumer<Reachability> startMembershipManager(ActorRef<RaftNode.Command> raftNode) {
-        if (config.reconfiguration().managed() == null
-                && !files.state().members().managed().isEnabled()) return facade::publish;
+
         var manager =
                 spawnRestarting(MembershipManager.create(facade, raftNode, config, dependencies), "membership-manager");
         return reachability -> {

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Measures, during one term of this leader, for how long each member has been silent or stable. Not thread-safe. */
 final class MemberTracker {
@@ -47,7 +46,6 @@ final class MemberTracker {
     private final Map<Long, Times> times = new HashMap<>();
     private final Deque<Commit> commits = new ArrayDeque<>();
     private final long startNanos;
-    private @Nullable Long transferFailedNanos;
 
     private Membership membership = Membership.EMPTY;
     /** An index that includes the entry which led to {@link #membership}. */
@@ -69,10 +67,6 @@ final class MemberTracker {
         return commits.getFirst().index();
     }
 
-    void onTransferFailed() {
-        transferFailedNanos = clock.nanoTime();
-    }
-
     /** Returns whether all live members have had the time to respond to this leader. */
     boolean hasHeardAll() {
         return clock.nanoTime() - startNanos >= electionTimeout.toNanos();
@@ -84,7 +78,12 @@ final class MemberTracker {
      * @param index the result of {@link #sampleCommitIndex} before the statuses were requested
      * @param replicated the members whose logs have that index
      */
-    ClusterView observe(ManagedMembership managed, List<MemberStatus> statuses, long index, Set<Long> replicated) {
+    ClusterView observe(
+            ManagedMembership managed,
+            List<MemberStatus> statuses,
+            long index,
+            Set<Long> replicated,
+            boolean transferFailed) {
         var applied = member.state().membership();
         if (!applied.equals(membership)) membershipIndex = member.status().commitIndex();
         membership = applied;
@@ -96,8 +95,7 @@ final class MemberTracker {
             views.add(observe(managed, status, caughtUp));
         }
         var settings = managed.getSettings();
-        boolean transferFailed = transferFailedNanos != null
-                && Duration.ofNanos(clock.nanoTime() - transferFailedNanos).toMillis() < settings.getVoterGraceMillis();
+
         return new ClusterView(
                 settings, member.memberId(), views, managed.getMovingFrom(), transferFailed, electionTimeout);
     }

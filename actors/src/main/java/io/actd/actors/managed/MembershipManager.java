@@ -18,6 +18,7 @@ import io.actd.protocol.api.ManagedUpdate;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MembershipEvent;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,6 +74,9 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
 
     private boolean inRound;
 
+    /** Outlives the term, because a failed transfer may cause an election. */
+    private @Nullable Long transferFailedNanos;
+
     private MembershipManager(
             ActorContext<Command> context,
             MemberApi member,
@@ -119,7 +123,8 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
                 cluster.managed().get(); // before the members, so that a concurrent change makes its version outdated
         reporter.report(managed);
         var status = member.status();
-        if (!status.isLeader() || !cluster.allows(Feature.MANAGED_MEMBERSHIP)) {
+        boolean manual = config.reconfiguration().managed() == null && !managed.hasSettings();
+        if (manual || !status.isLeader() || !cluster.allows(Feature.MANAGED_MEMBERSHIP)) {
             tracker = null;
             return;
         }
@@ -137,7 +142,11 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
     private void onPolled(Polled polled) {
         var current = polled.tracker();
         if (current != tracker) return;
-        var view = current.observe(polled.managed(), polled.statuses(), polled.index(), polled.replicated());
+        boolean transferFailed = transferFailedNanos != null
+                && Duration.ofNanos(clock.nanoTime() - transferFailedNanos).toMillis()
+                        < polled.managed().getSettings().getVoterGraceMillis();
+        var view = current.observe(
+                polled.managed(), polled.statuses(), polled.index(), polled.replicated(), transferFailed);
         var update = modeUpdate(polled).or(() -> zoneUpdate(polled));
         if (update.isPresent()) {
             member.proposeInTerm(
@@ -210,7 +219,7 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
         var event = completed.event();
         boolean transfer = event.getAction() == MembershipEvent.Action.TRANSFER_LEADERSHIP;
         if (completed.outcome() instanceof Outcome.Failure failure) {
-            if (transfer) completed.tracker().onTransferFailed();
+            if (transfer) transferFailedNanos = clock.nanoTime();
             getContext()
                     .getLog()
                     .atInfo()

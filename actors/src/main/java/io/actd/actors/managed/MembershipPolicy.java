@@ -82,6 +82,9 @@ final class MembershipPolicy {
                 .findAny();
         var count = "the cluster has " + voters.size() + " of " + settings.getVoters() + " wanted voters";
         if (voters.size() < settings.getVoters()) {
+            // The last standby is better spent on a voter that is down than on a larger quorum.
+            if (voters.size() % 2 == 1 && standbys.size() < 2 && voters.stream().anyMatch(voter -> voter.is(DOWN)))
+                return Optional.empty();
             var reason =
                     source.map(member -> "takes the vote of " + member.name()).orElse(count);
             return bestStandby(voters, source.map(MemberView::zone).orElse(""))
@@ -93,10 +96,12 @@ final class MembershipPolicy {
                         .thenComparing(first(voter -> voter.is(STOPPING)))
                         .thenComparing(first(voter -> voter.is(DRAINING)))
                         .thenComparing(first(voter -> voter.id() == view.movingFrom()))
+                        .thenComparing(first(voter -> !voter.is(CAUGHT_UP)))
                         .thenComparingInt(voter -> imbalance(without(voter)))
                         .thenComparing(first(voter -> voter.id() != view.leader()))
                         .thenComparing(BY_NAME.reversed()));
-        if (surplus.id() == view.leader())
+        if (!hasQuorum(without(surplus), voter -> voter.is(RESPONDING) && voter.is(CAUGHT_UP))) return Optional.empty();
+        if (surplus.id() == view.leader() && !view.transferFailed())
             return transfer(voter -> true, Cause.VOTER_COUNT, surplus.name() + " is to give up its vote");
         var reason = surplus.id() == view.movingFrom() ? "another member has taken its vote" : count;
         return Optional.of(new Decision(Action.DEMOTE, surplus, Cause.VOTER_COUNT, reason, 0));
@@ -124,7 +129,8 @@ final class MembershipPolicy {
     }
 
     private Optional<Decision> replaceLeavingVoter() {
-        if (!voters.stream().allMatch(voter -> voter.is(RESPONDING))) return Optional.empty();
+        if (voters.size() > settings.getVoters() || !voters.stream().allMatch(voter -> voter.is(RESPONDING)))
+            return Optional.empty();
         boolean stopping = isQuorumStopping();
         return voters.stream()
                 .filter(voter -> voter.is(stopping ? STOPPING : DRAINING))
@@ -252,7 +258,7 @@ final class MembershipPolicy {
 
     private boolean isQuorumStopping() {
         return voters.stream().anyMatch(voter -> voter.is(WAITING_TO_STOP))
-                && !hasQuorum(voters, MemberView::isAvailable);
+                && !hasQuorum(voters, voter -> voter.isAvailable() && voter.is(CAUGHT_UP));
     }
 
     private boolean isInLeaderZone(MemberView member) {

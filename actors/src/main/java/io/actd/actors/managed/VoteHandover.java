@@ -1,7 +1,6 @@
 package io.actd.actors.managed;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.membership.StatusExchange;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.raft.Membership;
 import java.time.Duration;
@@ -37,6 +36,9 @@ public final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Co
     private final MemberApi member;
     private final Duration interval;
     private final Runnable requestHandover;
+    /** A voter that has not applied this index may be unable to commit. */
+    private final long startIndex;
+
     private int rounds;
     private int failedRounds;
 
@@ -51,6 +53,7 @@ public final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Co
         this.timers = timers;
         this.member = member;
         this.interval = interval;
+        this.startIndex = member.state().appliedIndex();
         this.requestHandover = requestHandover;
     }
 
@@ -95,7 +98,7 @@ public final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Co
                 .filter(status -> membership.isVoter(status.getMember().getID()))
                 .toList();
         if (voters.stream()
-                        .filter(status -> StatusExchange.hasResponded(status) && !status.getStopping())
+                        .filter(status -> status.getAppliedIndex() >= startIndex && !status.getStopping())
                         .count()
                 >= membership.quorum()) return Behaviors.stopped();
         var settings = member.state().members().managed().get().getSettings();

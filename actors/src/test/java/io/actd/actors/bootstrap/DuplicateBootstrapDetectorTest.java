@@ -86,15 +86,16 @@ class DuplicateBootstrapDetectorTest {
     }
 
     @Test
-void oldDisksStartedBesideAnEstablishedManagedCluster_doNotStopIt() {
-age = Duration.ofDays(1);
-uptimeSeconds = 60;
-assertEquals(STALE_PEER, managedEvidence());
-uptimeSeconds = age.toSeconds() + 60;
-assertEquals(LIVE_CLUSTER, managedEvidence());
-}
+    void oldDisksStartedBesideAnEstablishedManagedCluster_doNotStopIt() {
+        age = Duration.ofDays(1);
+        uptimeSeconds = 60;
+        assertEquals(STALE_PEER, managedEvidence());
+        uptimeSeconds = age.toSeconds() + 60;
+        assertEquals(LIVE_CLUSTER, managedEvidence());
+    }
 
-@Test void managedClusterWithAnotherId_provesNothing() {
+    @Test
+    void managedClusterWithAnotherId_provesNothing() {
         otherClusterId = 8;
         assertEquals(NONE, managedEvidence());
     }

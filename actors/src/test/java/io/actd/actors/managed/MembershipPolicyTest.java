@@ -51,6 +51,8 @@ class MembershipPolicyTest {
             only standby has failed before         | A1 B1 C1:dead c2:flapped              | -c1 +c2
             too few voters                         | A1 a10 a2 a3                          | +a2 +a3
             too many voters                        | A1 A2 B1 B2:down C1                   | -b2 -a2
+            too many voters, of which two lag      | A1 A2:lagging A3:lagging A4 A5        | -a3 -a2
+            voter stops while another lags         | A1 A4:lagging A5:waiting a2           | +a2 -a5
             zone returns                           | A1 A2 B1 c1                           | +c1 -a2
             zone returns while a voter lags        | A1 A2 B1:lagging c1                   | ''
             one voter stops                        | A1 B1 C1:waiting c2                   | ''
@@ -74,6 +76,12 @@ class MembershipPolicyTest {
         settings.setLeaderZone("d");
         assertEquals("+d1 -c1 >d1", run("A1 B1 C1 d1", 0));
         assertEquals("", run("A1 B1 D1:new", 0));
+    }
+
+    @Test
+    void growingWithOneStandby_replacesADeadVoterFirst() {
+        settings.setVoters(5);
+        assertEquals("-c1 +c2", run("A1 B1 C1:dead c2", 0));
     }
 
     @Test

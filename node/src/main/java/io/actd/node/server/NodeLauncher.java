@@ -60,9 +60,10 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
 
     /** Joins a managed cluster under a new member ID. A member that was drained exits as a removed one does. */
     Node rejoin(NodeConfig config, RejoinException cause) throws StartupException {
-// A duplicate may have been detected while the removed member stopped. Its clients' writes must not be set aside.
-var existing = supersededMarker(config);
-if (existing.isPresent()) DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get());
+        // A duplicate may have been detected while the removed member stopped. Its clients' writes must not be set
+        // aside.
+        var existing = supersededMarker(config);
+        if (existing.isPresent()) DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get());
         log.atWarn().addKeyValue("reason", cause.getMessage()).log("rejoining the cluster under a new member ID");
         try {
             return attempt(config, true, cause.knownUrls());

@@ -13,9 +13,10 @@ final class NodeRestarter {
     private @Nullable Thread thread;
 
     /** Null once the node is replaced, so that this object does not keep its store in memory while the next one loads. */
-private volatile @Nullable Runnable shutDown;
+    private volatile @Nullable Runnable shutDown;
 
-NodeRestarter(HostProcess host, Runnable shutDown) { this.shutDown = shutDown;
+    NodeRestarter(HostProcess host, Runnable shutDown) {
+        this.shutDown = shutDown;
         this.host = host;
     }
 
@@ -30,7 +31,9 @@ NodeRestarter(HostProcess host, Runnable shutDown) { this.shutDown = shutDown;
         thread = Thread.ofPlatform().name("actd-restart").daemon(false).start(() -> {
             Node started = null;
             try {
-                shutDownNode(); shutDown = null; started = launch.call();
+                shutDownNode();
+                shutDown = null;
+                started = launch.call();
             } catch (Throwable failure) {
                 boolean reported = failure instanceof StartupException startup && startup.isRemoval();
                 if (!cancelled && !reported) host.onExit(NodeExit.FAILED, StartupException.reason(failure));
@@ -51,7 +54,12 @@ NodeRestarter(HostProcess host, Runnable shutDown) { this.shutDown = shutDown;
             cancelled = true;
             if (thread != null && !successor.isDone()) thread.interrupt();
         }
-        successor.join().ifPresent(Node::stop); shutDownNode(); }
+        successor.join().ifPresent(Node::stop);
+        shutDownNode();
+    }
 
-private void shutDownNode() { var action = shutDown; if (action != null) action.run(); }
+    private void shutDownNode() {
+        var action = shutDown;
+        if (action != null) action.run();
+    }
 }

@@ -6,6 +6,7 @@ import io.actd.actors.peer.PeerSecret;
 import io.actd.actors.request.AuthConfig;
 import io.actd.actors.request.TokenProvider;
 import io.actd.node.config.AuthSettings;
+import io.actd.node.config.ManagedFlags;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.Url;
@@ -65,8 +66,11 @@ record Security(
         var file = config.security().peerSecretFile();
         var secret = file.isPresent() ? readSecret(file.get()) : PeerSecret.NONE;
         var tls = config.security().peers();
-        var urls = Stream.of(config.urls().peers(), config.urls().advertisedPeers(), config.bootstrap().managed().map(ManagedFlags::discoveryUrls).orElse(List.of()));
-boolean certificates = !tls.selfSigned()
+        var urls = Stream.of(
+                config.urls().peers(),
+                config.urls().advertisedPeers(),
+                config.bootstrap().managed().map(ManagedFlags::discoveryUrls).orElse(List.of()));
+        boolean certificates = !tls.selfSigned()
                 && tls.trust().trustedCa().isPresent()
                 && urls.flatMap(List::stream).allMatch(Url::secure);
         if (config.member().reconfiguration().managed() != null && !secret.isRequired() && !certificates) {

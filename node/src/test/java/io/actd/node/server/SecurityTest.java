@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,14 +63,17 @@ class SecurityTest {
         }
     }
 
-@Test
-void trustedCaWithAPlainDiscoveryUrl_isRefused() throws Exception {
-new TestCa(dir, "ca.crt").issue("m", "m", "127.0.0.1");
-var flags = new HashMap<>(Map.of("voters", "3", "name", "m", "data-dir", dir.toString()));
-flags.putAll(Map.of("listen-peer-urls", "https://127.0.0.1:1", "discovery-peer-urls", "http://127.0.0.1:2"));
-Map.of("cert", "m.crt", "key", "m.key", "trusted-ca", "ca.crt").forEach((kind, file) -> flags.put("peer-" + kind + "-file", dir.resolve(file).toString()));
-var config = NodeConfig.parse(flags);
-var failure = assertThrows(StartupException.class, () -> Security.open(config)).toString();
-assertTrue(failure.contains("requires peer authentication"), failure);
-}
+    @Test
+    void trustedCaWithAPlainDiscoveryUrl_isRefused() throws Exception {
+        new TestCa(dir, "ca.crt").issue("m", "m", "127.0.0.1");
+        var flags = new HashMap<>(Map.of("voters", "3", "name", "m", "data-dir", dir.toString()));
+        flags.putAll(Map.of("listen-peer-urls", "https://127.0.0.1:1", "discovery-peer-urls", "http://127.0.0.1:2"));
+        Map.of("cert", "m.crt", "key", "m.key", "trusted-ca", "ca.crt")
+                .forEach((kind, file) ->
+                        flags.put("peer-" + kind + "-file", dir.resolve(file).toString()));
+        var config = NodeConfig.parse(flags);
+        var failure = assertThrows(StartupException.class, () -> Security.open(config))
+                .toString();
+        assertTrue(failure.contains("requires peer authentication"), failure);
+    }
 }

@@ -29,23 +29,29 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         var managed = context.managed();
         var effect = managed == null ? manual(change.getType(), id, context) : managed(managed, context);
         return ClusterCommands.change(state, same -> {
+            var voters = cluster.membership().voters();
             effect.run();
-            if (cluster.managed().isEnabled()) record(managed, cluster.wasRemoved(id) ? id : context.replaces());
+            if (cluster.managed().isEnabled())
+                record(
+                        managed,
+                        cluster.wasRemoved(id) ? id : context.replaces(),
+                        !voters.equals(cluster.membership().voters()));
         });
     }
 
-    /** @param managed null for a manual change, which ends a move */
-    private void record(@Nullable ManagedChange managed, long removedId) {
+    /** @param managed null for a manual change, which ends a move if it has changed the voters */
+    private void record(@Nullable ManagedChange managed, long removedId, boolean votersChanged) {
         if (managed == null) {
-            cluster.managed().update(next -> next.removeZones(removedId).clearMovingFrom());
+            cluster.managed().update(next -> next.removeZones(removedId)
+                    .setMovingFrom(votersChanged ? 0 : next.getMovingFrom()));
             return;
         }
         cluster.managed().update(managed.getEvent().toBuilder(), next -> {
             next.removeZones(removedId);
             if (managed.getEvent().getAction() != MembershipEvent.Action.JOIN)
                 next.setMovingFrom(managed.getMovingFrom());
-// The replacement of a lost disk takes a vote away, which may complete a move.
-else if (cluster.membership().voters().size() == next.getSettings().getVoters()) next.clearMovingFrom();
+            // The replacement of a lost disk takes a vote away, which may complete a move.
+            else if (cluster.membership().voters().size() == next.getSettings().getVoters()) next.clearMovingFrom();
         });
     }
 

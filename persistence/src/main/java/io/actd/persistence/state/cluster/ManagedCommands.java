@@ -142,15 +142,20 @@ public final class ManagedCommands {
             var managed = requireManaged(state);
             var name = request.getName();
             var members = ClusterTable.of(state).all();
-            var named = members.stream().filter(each -> each.getName().equals(name)).toList();
-EtcdError.INVALID_REQUEST.throwIf(named.size() > 1 && !request.getCancel(), "several members have this name; restart one with another --name");
-var member = named.stream().findFirst();
+            var named =
+                    members.stream().filter(each -> each.getName().equals(name)).toList();
+            EtcdError.INVALID_REQUEST.throwIf(
+                    named.size() > 1 && !request.getCancel(),
+                    "several members have this name; restart one with another --name");
+            var member = named.stream().findFirst();
             EtcdError.MEMBER_NOT_FOUND.throwIf(member.isEmpty() && !managed.isDrained(name));
             var drained = new ArrayList<>(managed.get().getDrainedList());
             if (request.getCancel()) drained.remove(name);
             else if (!drained.contains(name)) {
                 drained.add(name);
-                if (!managed.get().getSettings().getPaused()) requireSuccessors(members, drained);
+                if (!managed.get().getSettings().getPaused())
+                    requireSuccessors(
+                            members, drained, managed.get().getSettings().getVoters());
                 if (drained.size() > ManagedTable.MAX_DRAINED) drained.removeFirst();
             }
             var event = event(
@@ -167,13 +172,14 @@ var member = named.stream().findFirst();
         }
 
         /** A drain never lowers the number of voters, so it could not complete without a replica for each vote. */
-        private static void requireSuccessors(List<Member> members, List<String> drained) {
+        private static void requireSuccessors(List<Member> members, List<String> drained, int wanted) {
             long voters =
                     members.stream().filter(member -> !member.getIsLearner()).count();
             long remaining = members.stream()
                     .filter(member -> !drained.contains(member.getName()))
                     .count();
-            EtcdError.NO_STANDBY.throwIf(remaining < voters);
+            // While a vote moves, the cluster has one voter more or fewer than wanted.
+            EtcdError.NO_STANDBY.throwIf(remaining < (Math.abs(voters - wanted) == 1 ? wanted : voters));
         }
     }
 

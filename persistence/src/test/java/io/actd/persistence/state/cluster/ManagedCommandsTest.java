@@ -93,23 +93,38 @@ class ManagedCommandsTest {
     }
 
     @Test
-void sourceOfAMoveLosesItsDisk_endsTheMove() {
-join(member(4), 0);
-var promotion = MembershipEvent.newBuilder().setAction(Action.PROMOTE).setMemberId(4);
-machine.change(ConfChanges.managed(1, ManagedChange.newBuilder().setVersion(managed().getVersion()).setEvent(promotion).setMovingFrom(3).build()));
-join(member(5), 0);
-assertEquals(3, managed().getMovingFrom());
-join(member(3).setID(33), 3);
-assertEquals(0, managed().getMovingFrom());
-}
+    void sourceOfAMoveLosesItsDisk_endsTheMove() {
+        join(member(4), 0);
+        var promotion = MembershipEvent.newBuilder().setAction(Action.PROMOTE).setMemberId(4);
+        machine.change(ConfChanges.managed(
+                1,
+                ManagedChange.newBuilder()
+                        .setVersion(managed().getVersion())
+                        .setEvent(promotion)
+                        .setMovingFrom(3)
+                        .build()));
+        join(member(5), 0);
+        machine.change(ConfChanges.update(1, 5, List.of()));
+        assertEquals(3, managed().getMovingFrom());
+        join(member(3).setID(33), 3);
+        assertEquals(0, managed().getMovingFrom());
+    }
 
-@Test
-void nameOfSeveralMembers_isNotDrained() {
-machine.change(ConfChanges.add(1, member(4).setName("m3").setIsLearner(true).build()));
-assertEquals(EtcdError.INVALID_REQUEST, errorOf(drain("m3", false)));
-}
+    @Test
+    void replicaThatIsToRestoreTheVoters_isNotDrained() {
+        join(member(3).setID(33), 3);
+        assertEquals(EtcdError.NO_STANDBY, errorOf(drain("m3", false)));
+    }
 
-@Test void manyJoinsAndChanges_areBounded() {
+    @Test
+    void nameOfSeveralMembers_isNotDrained() {
+        machine.change(
+                ConfChanges.add(1, member(4).setName("m3").setIsLearner(true).build()));
+        assertEquals(EtcdError.INVALID_REQUEST, errorOf(drain("m3", false)));
+    }
+
+    @Test
+    void manyJoinsAndChanges_areBounded() {
         for (long id = 4; id <= ManagedTable.MAX_MEMBERS; id++) join(member(id), 0);
         assertEquals(EtcdError.TOO_MANY_MEMBERS, errorOf(join(member(99), 0)));
         for (int i = 0; i < ManagedTable.MAX_EVENTS; i++)
