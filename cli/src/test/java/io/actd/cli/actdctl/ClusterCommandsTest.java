@@ -101,7 +101,11 @@ class ClusterCommandsTest {
         assertFails("m1", "cluster drain m4", "paused: m4 will leave after");
         awaitStatus("m1", "m4 +replica +z +draining");
         run("m1", "cluster drain --cancel m4");
-        var added = run("m2", "member add m5 --learner --peer-urls http://127.0.0.1:1")
+        // As in etcd, this fails until the voters have been connected for five seconds.
+        var added = await(
+                        () -> attempt("m2", "member add m5 --learner --peer-urls http://127.0.0.1:1")
+                                .out(),
+                        "added")
                 .split(" +", 3)[1];
         run("m2", "member remove " + added);
 
@@ -203,11 +207,13 @@ class ClusterCommandsTest {
         await(() -> attempt(member, "cluster status").out(), regex);
     }
 
-    private static void await(Callable<String> source, String regex) throws Exception {
+    private static String await(Callable<String> source, String regex) throws Exception {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        for (var text = source.call(); !Pattern.compile(regex).matcher(text).find(); text = source.call()) {
+        var text = source.call();
+        for (; !Pattern.compile(regex).matcher(text).find(); text = source.call()) {
             assertTrue(System.nanoTime() - deadline < 0, "no match for " + regex + " in:\n" + text);
             TimeUnit.MILLISECONDS.sleep(200);
         }
+        return text;
     }
 }
