@@ -139,7 +139,7 @@ public enum EtcdError {
     UNDO_TOO_LARGE(134, 9, "actd: the undo is too large"),
 
     // managed membership, only in actd
-    MEMBERSHIP_NOT_MANAGED(139, 9, "actd: the membership is manual: start all members with --voters"),
+    MEMBERSHIP_NOT_MANAGED(139, 9, "actd: the membership is manual, because the members run without --voters"),
     MEMBERSHIP_MANAGED(
             140, 9, "actd: the membership is managed: just start the new member, or run 'actdctl cluster pause' first"),
     MEMBERSHIP_CHANGED(141, 10, "actd: the membership has changed meanwhile"),

@@ -30,6 +30,7 @@ public final class ManagedCommands {
     public static final int MAX_NAME_LENGTH = 253;
 
     private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
+    private static final String ZONE_RULE = "a zone has at most 63 letters, digits, dots, hyphens and underscores";
     private static final long MIN_GRACE_MILLIS = 1000;
     private static final long MAX_TIME_MILLIS = Duration.ofDays(365).toMillis();
 
@@ -43,8 +44,7 @@ public final class ManagedCommands {
     /** Returns what is wrong with complete settings, or null if they are valid. */
     public static @Nullable String check(MembershipSettings settings) {
         if (settings.getVoters() != 3 && settings.getVoters() != 5) return "the number of voters must be 3 or 5";
-        if (!isZone(settings.getLeaderZone()))
-            return "a zone has at most 63 letters, digits, dots, hyphens and underscores";
+        if (!isZone(settings.getLeaderZone())) return ZONE_RULE;
         if (settings.getVoterGraceMillis() < MIN_GRACE_MILLIS) return "the grace period of voters must be at least 1s";
         if (settings.getReplicaGraceMillis() < settings.getVoterGraceMillis())
             return "the grace period of replicas must not be shorter than that of voters";
@@ -102,7 +102,9 @@ public final class ManagedCommands {
     public record Configure(MembershipSetRequest request, long unixMillis) implements OperatorCommand {
 
         @Override
-        public void validate(RequestLimits limits) {}
+        public void validate(RequestLimits limits) {
+            EtcdError.INVALID_REQUEST.throwIf(!isZone(request.getSettings().getLeaderZone()), ZONE_RULE);
+        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
