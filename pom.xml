@@ -33,6 +33,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>21</maven.compiler.testRelease>
+    <client.java.release>17</client.java.release> <!-- for the libraries that applications use -->
     <jdk.toolchain.version>[21,)</jdk.toolchain.version>
 
     <scala.binary.version>2.13</scala.binary.version>

@@ -5,6 +5,11 @@
   <artifactId>actd-protocol</artifactId>
   <name>actd protocol</name>
   <description>The contracts in protobuf: the client API of etcd, the replicated command, on-disk messages</description>
+  <properties>
+    <!-- The jar of the client contains classes of this module. -->
+    <maven.compiler.release>${client.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary.version}</artifactId></dependency>

@@ -6,6 +6,7 @@
   <name>actd client</name>
   <description>A client of actd and etcd for Java, and recipes: locks, elections, queues. One jar without dependencies</description>
   <properties>
+    <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <gson.version>2.15.0</gson.version>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.source.skip>false</maven.source.skip>

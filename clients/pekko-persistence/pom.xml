@@ -7,6 +7,7 @@
   <description>Durable state, snapshots, a journal and a read journal for Pekko applications</description>
 
   <properties>
+    <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.source.skip>false</maven.source.skip>
     <!-- As in actd-pekko. -->

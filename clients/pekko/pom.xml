@@ -7,6 +7,7 @@
   <description>For Pekko applications: leases, the start of a cluster, discovery, watches and elections</description>
 
   <properties>
+    <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.source.skip>false</maven.source.skip>
     <!-- The newest version with all modules. Applications use their own version, because Pekko refuses to start with mixed ones. -->

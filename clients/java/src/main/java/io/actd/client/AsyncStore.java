@@ -1,43 +1,36 @@
 package io.actd.client;
 
+import io.actd.client.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
  * The non-blocking API of {@link Store}. Every stage completes within the timeout, with a {@link StoreException} if the
- * call fails. Dependent stages run on virtual threads, so they may block.
+ * call fails. Dependent stages may block: they run on virtual threads, or before Java 21 in a pool that grows.
  */
 public final class AsyncStore {
     private final Settings settings;
     private final StoreCalls rpc;
     private final WatchMultiplexer watches;
     private final ScheduledExecutorService timer;
-    private final Executor executor;
 
-    AsyncStore(
-            Settings settings,
-            StoreCalls rpc,
-            WatchMultiplexer watches,
-            ScheduledExecutorService timer,
-            Executor executor) {
+    AsyncStore(Settings settings, StoreCalls rpc, WatchMultiplexer watches, ScheduledExecutorService timer) {
         this.settings = settings;
         this.rpc = rpc;
         this.watches = watches;
         this.timer = timer;
-        this.executor = executor;
     }
 
-    /** Completes the stage on a virtual thread, not on a network thread. */
+    /** Completes the stage on a thread that may block, not on a network thread. */
     private <A, R> CompletionStage<R> toStage(CompletableFuture<A> call, Function<A, R> result) {
         var stage = new CompletableFuture<R>();
-        call.whenComplete((response, failure) -> executor.execute(() -> {
+        call.whenComplete((response, failure) -> Threads.execute(() -> {
             if (failure == null) stage.complete(result.apply(response));
             else stage.completeExceptionally(Store.unwrap(failure));
         }));
@@ -119,7 +112,7 @@ public final class AsyncStore {
 
     /** {@link Store#session(Duration)}. */
     public CompletionStage<Session> session(Duration ttl) {
-        return toStage(Session.open(rpc, timer, executor, ttl), Function.identity());
+        return toStage(Session.open(rpc, timer, ttl), Function.identity());
     }
 
     /** {@link Store#grantLease}. */

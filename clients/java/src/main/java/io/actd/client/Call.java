@@ -355,7 +355,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     synchronized String failureReasons() {
         if (!failures.isEmpty()) return String.join("; ", failures.values());
         if (running.isEmpty()) return "no response";
-        return running.getFirst().endpoint.url + (running.getFirst().sent ? ": no response" : ": no connection");
+        return running.get(0).endpoint.url + (running.get(0).sent ? ": no response" : ": no connection");
     }
 
     /** Decides what follows when the store has rejected an attempt that had a request ID. */

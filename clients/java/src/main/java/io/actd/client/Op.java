@@ -123,7 +123,8 @@ public sealed interface Op {
          * @throws IllegalArgumentException if {@code ttl} is not positive
          */
         public Put withTtl(Duration ttl) {
-            if (!ttl.isPositive()) throw new IllegalArgumentException("the TTL must be positive: " + ttl);
+            if (ttl.compareTo(Duration.ZERO) <= 0)
+                throw new IllegalArgumentException("the TTL must be positive: " + ttl);
             return new Put(key, value, lease, previous, ttl, sequential);
         }
 

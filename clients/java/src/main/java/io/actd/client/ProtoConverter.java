@@ -117,12 +117,10 @@ final class ProtoConverter {
 
     private static RequestOp op(Op op) {
         var request = RequestOp.newBuilder();
-        switch (op) {
-            case Op.Get get -> request.setRequestRange(range(get));
-            case Op.Put put -> request.setRequestPut(put(put));
-            case Op.Delete delete -> request.setRequestDeleteRange(delete(delete));
-            case Op.Txn txn -> request.setRequestTxn(txn(txn));
-        }
+        if (op instanceof Op.Get get) request.setRequestRange(range(get));
+        else if (op instanceof Op.Put put) request.setRequestPut(put(put));
+        else if (op instanceof Op.Delete delete) request.setRequestDeleteRange(delete(delete));
+        else request.setRequestTxn(txn((Op.Txn) op));
         return request.build();
     }
 

@@ -59,7 +59,7 @@ final class ReloadingSslContext extends SslContext {
         if (tls.certificate() != null && tls.key() != null) {
             var key = Pem.privateKey(tls.key());
             var chain = Pem.certificates(tls.certificate());
-            if (!Pem.isMatchingPair(key, chain.getFirst().getPublicKey()))
+            if (!Pem.isMatchingPair(key, chain.get(0).getPublicKey()))
                 throw new TlsException(TlsErrors.keyMismatch(tls.key(), tls.certificate()));
             builder.keyManager(key, chain);
         }

@@ -18,7 +18,7 @@ public sealed interface Result {
     record GetResult(List<KeyValue> keyValues, long count, long revision) implements Result {
         /** The first key-value; empty if none was found. */
         public Optional<KeyValue> first() {
-            return keyValues.isEmpty() ? Optional.empty() : Optional.of(keyValues.getFirst());
+            return keyValues.isEmpty() ? Optional.empty() : Optional.of(keyValues.get(0));
         }
 
         /** Whether more keys match than were returned. */

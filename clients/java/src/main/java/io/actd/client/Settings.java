@@ -52,7 +52,7 @@ public record Settings(
         interceptors = List.copyOf(interceptors);
         requireNonNull(namespace, "namespace");
         if (endpoints.isEmpty()) throw new IllegalArgumentException("no endpoint given, e.g. http://127.0.0.1:2379");
-        if (!timeout.isPositive() || !hedgeDelay.isPositive())
+        if (timeout.compareTo(Duration.ZERO) <= 0 || hedgeDelay.compareTo(Duration.ZERO) <= 0)
             throw new IllegalArgumentException("timeout and hedge delay must be positive");
         if (new Tls(null, null, null).equals(tls)) tls = null;
         if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme())))

@@ -1,12 +1,12 @@
 package io.actd.client;
 
+import io.actd.client.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -31,7 +31,6 @@ public final class Store implements AutoCloseable {
     private final Settings settings;
     private final Endpoints endpoints;
     private final ScheduledExecutorService timer;
-    private final Executor executor = Thread.ofVirtual().name("actd-client-", 0)::start;
     private final ActiveCalls calls;
     private final StoreCalls rpc;
     private final WatchMultiplexer watches;
@@ -41,14 +40,13 @@ public final class Store implements AutoCloseable {
     private Store(Settings settings) {
         this.settings = settings;
         this.endpoints = new Endpoints(settings);
-        var scheduled = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().name("actd-client-timer").daemon().factory());
+        var scheduled = new ScheduledThreadPoolExecutor(1, Threads.daemons("actd-client-timer"));
         scheduled.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.timer = scheduled;
         this.calls = new ActiveCalls(settings, endpoints, timer);
         this.rpc = new StoreCalls(calls);
-        this.watches = new WatchMultiplexer(calls, rpc, timer, executor);
-        this.async = new AsyncStore(settings, rpc, watches, timer, executor);
+        this.watches = new WatchMultiplexer(calls, rpc, timer);
+        this.async = new AsyncStore(settings, rpc, watches, timer);
     }
 
     /**
@@ -229,7 +227,7 @@ public final class Store implements AutoCloseable {
      * @param ttl the TTL, in whole seconds; the store may grant more
      */
     public Session session(Duration ttl) {
-        return await(Session.open(rpc, timer, executor, ttl));
+        return await(Session.open(rpc, timer, ttl));
     }
 
     /**

@@ -83,7 +83,7 @@ final class StoreCalls {
         if (!page.hasMore())
             return CompletableFuture.completedFuture(
                     new Result.GetResult(List.copyOf(keyValues), keyValues.size(), page.revision()));
-        var rest = keys.after(keyValues.getLast().key());
+        var rest = keys.after(keyValues.get(keyValues.size() - 1).key());
         return get(Op.get(rest).limit(PAGE_SIZE).at(page.revision())).thenCompose(more -> {
             keyValues.addAll(more.keyValues());
             var next = new Result.GetResult(more.keyValues(), more.count(), page.revision());
@@ -123,7 +123,7 @@ final class StoreCalls {
         if (distinct.size() > 1)
             throw new IllegalArgumentException(
                     "the puts of a transaction must have the same TTL, and all or none must have a sequential key");
-        var options = distinct.isEmpty() ? PutOptions.NONE : distinct.getFirst();
+        var options = distinct.isEmpty() ? PutOptions.NONE : distinct.get(0);
         var request = ProtoConverter.txn(txn);
         return calls.call(
                 KVGrpc.getTxnMethod(),
@@ -140,14 +140,9 @@ final class StoreCalls {
     }
 
     private static boolean isReadOnly(Op op) {
-        return switch (op) {
-            case Op.Get get -> true;
-            case Op.Put put -> false;
-            case Op.Delete delete -> false;
-            case Op.Txn txn ->
-                txn.then().stream().allMatch(StoreCalls::isReadOnly)
-                        && txn.otherwise().stream().allMatch(StoreCalls::isReadOnly);
-        };
+        if (!(op instanceof Op.Txn txn)) return op instanceof Op.Get;
+        return txn.then().stream().allMatch(StoreCalls::isReadOnly)
+                && txn.otherwise().stream().allMatch(StoreCalls::isReadOnly);
     }
 
     TimeTravelCalls timeTravel() {
@@ -190,7 +185,7 @@ final class StoreCalls {
     }
 
     CompletableFuture<Long> grantLease(Duration ttl) {
-        if (!ttl.isPositive()) throw new IllegalArgumentException("the TTL must be positive: " + ttl);
+        if (ttl.compareTo(Duration.ZERO) <= 0) throw new IllegalArgumentException("the TTL must be positive: " + ttl);
         return grant(ttl.plusNanos(999_999_999).toSeconds()).thenApply(GrantedLease::id);
     }
 
@@ -238,13 +233,9 @@ final class StoreCalls {
         }
 
         static Stream<PutOptions> ofAll(Op op) {
-            return switch (op) {
-                case Op.Put put -> Stream.of(of(put));
-                case Op.Txn txn ->
-                    Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(PutOptions::ofAll);
-                case Op.Get get -> Stream.empty();
-                case Op.Delete delete -> Stream.empty();
-            };
+            if (op instanceof Op.Put put) return Stream.of(of(put));
+            if (!(op instanceof Op.Txn txn)) return Stream.empty();
+            return Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(PutOptions::ofAll);
         }
 
         Metadata headers() {

@@ -1,5 +1,6 @@
 package io.actd.client;
 
+import io.actd.client.internal.Threads;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
@@ -75,7 +76,7 @@ final class UnderscoreNameResolverProvider extends NameResolverProvider {
         public void refresh() {
             var currentListener = listener;
             if (currentListener == null || !running.compareAndSet(false, true)) return;
-            Thread.ofVirtual().name("actd-client-dns").start(() -> {
+            Threads.start("actd-client-dns", () -> {
                 var found = resolve();
                 running.set(false);
                 currentListener.onResult(

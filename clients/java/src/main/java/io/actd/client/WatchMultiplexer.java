@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import io.actd.client.ErrorClassifier.Action;
+import io.actd.client.internal.Threads;
 import io.actd.protocol.Pushback;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,6 @@ final class WatchMultiplexer {
     private final ActiveCalls calls;
     private final StoreCalls rpc;
     private final ScheduledExecutorService timer;
-    private final Executor executor;
 
     private final Set<WatchState> all = new LinkedHashSet<>();
     private final Map<Long, WatchState> onStream = new HashMap<>();
@@ -58,15 +57,14 @@ final class WatchMultiplexer {
     private int failures;
     private boolean closed;
 
-    WatchMultiplexer(ActiveCalls calls, StoreCalls rpc, ScheduledExecutorService timer, Executor executor) {
+    WatchMultiplexer(ActiveCalls calls, StoreCalls rpc, ScheduledExecutorService timer) {
         this.calls = calls;
         this.rpc = rpc;
         this.timer = timer;
-        this.executor = executor;
     }
 
     synchronized WatchState open(Keys keys, WatchOptions options, WatchListener listener) {
-        var watcher = new WatchState(this, keys, options, listener, executor);
+        var watcher = new WatchState(this, keys, options, listener);
         if (closed) {
             watcher.created.completeExceptionally(ActiveCalls.closedException());
             return watcher;
@@ -236,7 +234,7 @@ final class WatchMultiplexer {
 
     private void markCreated(WatchState watcher) {
         watcher.onReconnected();
-        watcher.created.completeAsync(() -> watcher, executor);
+        watcher.created.completeAsync(() -> watcher, Threads::execute);
     }
 
     /**
@@ -303,7 +301,7 @@ final class WatchMultiplexer {
                 if (watcher.closed) return;
                 if (snapshot != null) {
                     watcher.onResync(snapshot);
-                    watcher.created.completeAsync(() -> watcher, executor);
+                    watcher.created.completeAsync(() -> watcher, Threads::execute);
                     create(watcher);
                 } else {
                     retryLater(() -> resync(watcher));
@@ -363,7 +361,7 @@ final class WatchMultiplexer {
         for (var watcher : all) {
             watcher.closed = true;
             if (!watcher.created.completeExceptionally(ActiveCalls.closedException()))
-                executor.execute(watcher.listener::onClientClosed);
+                Threads.execute(watcher.listener::onClientClosed);
         }
         all.clear();
         if (stream != null) stream.abort("closed");

@@ -2,11 +2,11 @@ package io.actd.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.actd.client.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -58,13 +58,13 @@ final class WatchState implements Watch {
     boolean closed;
     private List<Change> incompleteChanges = new ArrayList<>();
 
-    WatchState(WatchMultiplexer watches, Keys keys, WatchOptions options, WatchListener listener, Executor executor) {
+    WatchState(WatchMultiplexer watches, Keys keys, WatchOptions options, WatchListener listener) {
         this.watches = watches;
         this.keys = requireNonNull(keys, "keys");
         this.nextRevision = options.startRevision();
         this.options = options;
         this.listener = requireNonNull(listener, "listener");
-        this.callbacks = new SerialExecutor(executor, () -> watches.onListenerCaughtUp(this));
+        this.callbacks = new SerialExecutor(Threads::execute, () -> watches.onListenerCaughtUp(this));
     }
 
     /**
@@ -83,7 +83,7 @@ final class WatchState implements Watch {
                 (watch, failure) -> {
                     if (failure != null) close();
                 },
-                Thread::startVirtualThread);
+                Threads::execute);
         return inTime;
     }
 
@@ -93,13 +93,13 @@ final class WatchState implements Watch {
     void onChanges(List<Change> changes, boolean complete) {
         incompleteChanges.addAll(changes);
         if (incompleteChanges.isEmpty()) return;
-        long last = incompleteChanges.getLast().revision();
+        long last = incompleteChanges.get(incompleteChanges.size() - 1).revision();
         int whole = incompleteChanges.size();
         if (!complete) while (whole > 0 && incompleteChanges.get(whole - 1).revision() == last) whole--;
         if (whole == 0) return;
         var batch = List.copyOf(incompleteChanges.subList(0, whole));
         incompleteChanges = new ArrayList<>(incompleteChanges.subList(whole, incompleteChanges.size()));
-        nextRevision = batch.getLast().revision() + 1;
+        nextRevision = batch.get(batch.size() - 1).revision() + 1;
         long bytes = 0;
         for (var change : batch) bytes += CHANGE_OVERHEAD_BYTES + bytes(change.keyValue()) + bytes(change.previous());
         queueFull = enqueue(bytes, () -> listener.onChange(batch)) > MAX_QUEUED_BYTES;

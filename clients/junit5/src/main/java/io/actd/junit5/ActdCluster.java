@@ -35,9 +35,8 @@ public final class ActdCluster {
     /** Starts all dead members concurrently, because bootstrapping a cluster needs all of them. */
     CompletableFuture<Void> start() {
         return CompletableFuture.allOf(members.stream()
-                .map(member -> CompletableFuture.runAsync(
-                        member::start,
-                        task -> Thread.ofPlatform().name("actd-start").start(task)))
+                .map(member ->
+                        CompletableFuture.runAsync(member::start, task -> new Thread(task, "actd-start").start()))
                 .toArray(CompletableFuture[]::new));
     }
 

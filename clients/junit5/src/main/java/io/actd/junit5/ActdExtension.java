@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -36,6 +37,12 @@ final class ActdExtension
 
     /** Starts the cluster of a class, unless it is already running. */
     private static void start(ExtensionContext context) {
+        if (!ServerLauncher.IS_JVM_SUPPORTED) {
+            throw new ExtensionConfigurationException(
+                    "@ActdTest runs members inside this JVM, and they require Java 21 or newer, but this is Java "
+                            + Runtime.version().feature()
+                            + ". Run the tests on a newer JDK (Maven: -Djvm=JDK/bin/java); they can still be compiled for Java 17.");
+        }
         if (isNested(context) || context.getStore(NAMESPACE).get(context.getRequiredTestClass()) != null) return;
         context.getStore(NAMESPACE).put(context.getRequiredTestClass(), "started");
         var wanted = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ActdTest.class)

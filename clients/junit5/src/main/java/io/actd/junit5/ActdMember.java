@@ -102,8 +102,7 @@ public final class ActdMember {
         killed.setPartitioned(true);
         unchecked(clients::rejectConnections);
         clients.resume();
-        stopping = CompletableFuture.runAsync(
-                killed::close, task -> Thread.ofPlatform().name("actd-kill").start(task));
+        stopping = CompletableFuture.runAsync(killed::close, task -> new Thread(task, "actd-kill").start());
     }
 
     /**

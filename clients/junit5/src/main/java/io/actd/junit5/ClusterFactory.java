@@ -36,9 +36,8 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
 
     /** Starts a cluster in the background, for the next {@link #start} of that size. */
     void startEarly(int members) {
-        early.put(members, CompletableFuture.supplyAsync(() -> startNew(members), task -> Thread.ofPlatform()
-                .name("actd-start")
-                .start(task)));
+        early.put(members, CompletableFuture.supplyAsync(() -> startNew(members), task -> new Thread(task, "actd-start")
+                .start()));
     }
 
     /** An unused cluster that serves clients. */

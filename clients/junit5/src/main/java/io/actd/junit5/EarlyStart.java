@@ -33,6 +33,7 @@ public final class EarlyStart implements LauncherSessionListener {
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
+        if (!ServerLauncher.IS_JVM_SUPPORTED) return;
         session.getLauncher().registerTestExecutionListeners(new TestExecutionListener() {
             private @Nullable ClusterFactory outer;
 

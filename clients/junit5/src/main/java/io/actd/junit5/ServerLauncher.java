@@ -25,6 +25,9 @@ import java.util.jar.JarFile;
 final class ServerLauncher implements AutoCloseable {
     private static final String BUNDLE = "/META-INF/actd-server/";
 
+    /** This module also loads in Java 17, so that it can explain itself and does not break other tests. */
+    static final boolean IS_JVM_SUPPORTED = Runtime.version().feature() >= 21;
+
     private final URLClassLoader classes;
 
     /** @param dir directory for the unpacked jars */

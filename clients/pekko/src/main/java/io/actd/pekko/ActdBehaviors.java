@@ -5,6 +5,7 @@ import io.actd.client.Keys;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
 import io.actd.client.StoreUnavailableException;
+import io.actd.client.internal.Threads;
 import io.actd.client.recipes.LeaderSelector;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -80,13 +81,13 @@ public final class ActdBehaviors {
             var selector = new LeaderSelector(store, path, id, ttl, handle -> {
                 actor.send(() -> adapter.apply(new Leadership.Acquired(handle))).join();
                 try {
-                    new CountDownLatch(1).await(); // on a virtual thread, until the selector interrupts it
+                    new CountDownLatch(1).await(); // on its own thread, until the selector interrupts it
                 } finally {
                     actor.send(() -> adapter.apply(new Leadership.Lost())).join();
                 }
             });
             var resign = new CompletableFuture<Done>();
-            var resigned = resign.whenCompleteAsync((done, failure) -> selector.close(), Thread::startVirtualThread);
+            var resigned = resign.whenCompleteAsync((done, failure) -> selector.close(), Threads::execute);
             // An application closes its client when the actor system has terminated, which is too late to resign.
             var task = CoordinatedShutdown.get(actor.system())
                     .addCancellableTask(CoordinatedShutdown.PhaseServiceStop(), "actd-resign", () -> {

@@ -1,5 +1,6 @@
 package io.actd.pekko;
 
+import io.actd.client.internal.Threads;
 import io.actd.client.recipes.ServiceRegistry;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -28,7 +29,7 @@ public final class ActdDiscovery extends ServiceDiscovery {
 
     @Override
     public Future<Resolved> lookup(Lookup lookup, FiniteDuration timeout) {
-        var found = CompletableFuture.supplyAsync(() -> resolve(lookup.serviceName()), Thread::startVirtualThread);
+        var found = CompletableFuture.supplyAsync(() -> resolve(lookup.serviceName()), Threads::execute);
         return FutureConverters.asScala(found.orTimeout(timeout.length(), timeout.unit()));
     }
 

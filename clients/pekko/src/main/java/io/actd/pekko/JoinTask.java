@@ -5,6 +5,7 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.StoreException;
+import io.actd.client.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ final class JoinTask {
         this.id = store.prefix() + "cluster/" + name + "/id";
         this.self = cluster.selfAddress().toString();
         this.log = Logging.getLogger(system, ClusterJoin.class);
-        this.thread = Thread.ofVirtual().name("actd-join-" + name).unstarted(this::run);
+        this.thread = Threads.unstarted("actd-join-" + name, this::run);
     }
 
     CompletionStage<Done> start() {
@@ -234,7 +235,7 @@ final class JoinTask {
                                     .idempotent()
                                     .commit();
                         },
-                        Thread::startVirtualThread)
+                        Threads::execute)
                 .handle((done, failure) -> Done.getInstance());
     }
 }

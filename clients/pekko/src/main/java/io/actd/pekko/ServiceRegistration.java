@@ -2,6 +2,7 @@ package io.actd.pekko;
 
 import io.actd.client.OutcomeUnknownException;
 import io.actd.client.StoreUnavailableException;
+import io.actd.client.internal.Threads;
 import io.actd.client.recipes.EphemeralKey;
 import io.actd.client.recipes.ServiceRegistry;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ public final class ServiceRegistration {
                                     () -> close(ephemeralKey));
                     return Done.getInstance();
                 },
-                Thread::startVirtualThread);
+                Threads::execute);
     }
 
     /** Retries while the store is unreachable. */
@@ -49,7 +50,6 @@ public final class ServiceRegistration {
     }
 
     private static CompletionStage<Done> close(EphemeralKey ephemeralKey) {
-        return CompletableFuture.runAsync(ephemeralKey::close, Thread::startVirtualThread)
-                .thenApply(done -> Done.getInstance());
+        return CompletableFuture.runAsync(ephemeralKey::close, Threads::execute).thenApply(done -> Done.getInstance());
     }
 }

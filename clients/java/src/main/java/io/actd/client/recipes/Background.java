@@ -1,11 +1,12 @@
 package io.actd.client.recipes;
 
+import io.actd.client.internal.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
-/** Runs the waits of the recipes on virtual threads, which occupy no platform thread while they are parked. */
+/** Runs each wait of the recipes on a thread of its own, which is virtual from Java 21 on. */
 final class Background {
     /** A wait that cleans up after itself when it is interrupted. */
     interface Wait<T> {
@@ -25,21 +26,21 @@ final class Background {
         var task = new FutureTask<Void>(() -> {
             try {
                 T result = wait.call();
-                Thread.startVirtualThread(() -> {
+                Threads.execute(() -> {
                     if (!future.complete(result)) discard.accept(result);
                 });
             } catch (InterruptedException | RuntimeException | Error e) {
-                Thread.startVirtualThread(() -> future.completeExceptionally(e));
+                Threads.execute(() -> future.completeExceptionally(e));
             }
             return null;
         });
         future.whenComplete((result, failure) -> task.cancel(true));
-        Thread.ofVirtual().name("actd-wait").start(task);
+        Threads.start("actd-wait", task);
         return future;
     }
 
     /** Starts work that cannot be cancelled. */
     static CompletionStage<Void> run(Runnable work) {
-        return CompletableFuture.runAsync(work, Thread::startVirtualThread).minimalCompletionStage();
+        return CompletableFuture.runAsync(work, Threads::execute).minimalCompletionStage();
     }
 }

@@ -48,8 +48,8 @@ public final class DistributedBarrier {
             while (true) {
                 var barrier = store.get(Op.get(path));
                 firstSeen = Math.min(firstSeen, barrier.revision());
-                if (barrier.keyValues().isEmpty()
-                        || barrier.keyValues().getFirst().createRevision() > firstSeen) return true;
+                if (barrier.keyValues().isEmpty() || barrier.keyValues().get(0).createRevision() > firstSeen)
+                    return true;
                 if (!waitQueue.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline))
                     return false;
             }

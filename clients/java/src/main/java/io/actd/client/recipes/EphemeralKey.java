@@ -7,6 +7,7 @@ import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import io.actd.client.internal.Threads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ public final class EphemeralKey implements AutoCloseable {
         this.put = requireNonNull(put, "put");
         this.ttl = requireNonNull(ttl, "ttl");
         register();
-        this.thread = Thread.ofVirtual().name("actd-ephemeral-key").start(this::keepRegistered);
+        this.thread = Threads.start("actd-ephemeral-key", this::keepRegistered);
     }
 
     private void register() {

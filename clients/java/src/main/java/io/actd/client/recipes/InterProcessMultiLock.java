@@ -1,5 +1,6 @@
 package io.actd.client.recipes;
 
+import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class InterProcessMultiLock {
             all = true;
             return Optional.of(List.copyOf(held));
         } finally {
-            if (!all) held.reversed().forEach(LockHandle::close);
+            if (!all) Lists.reverse(held).forEach(LockHandle::close);
         }
     }
 
@@ -40,6 +41,6 @@ public final class InterProcessMultiLock {
     public CompletableFuture<List<LockHandle>> acquireAsync() {
         return Background.start(
                 () -> acquire(WaitQueue.FOREVER).orElseThrow(SessionLostException::new),
-                held -> held.reversed().forEach(LockHandle::close));
+                held -> Lists.reverse(held).forEach(LockHandle::close));
     }
 }

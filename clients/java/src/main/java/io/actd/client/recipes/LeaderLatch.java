@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.actd.client.Condition;
 import io.actd.client.Store;
+import io.actd.client.internal.Threads;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * it is closed or its session is lost.
  */
 public final class LeaderLatch implements AutoCloseable {
-    /** Follows the leadership of this process. Calls alternate, run one at a time on virtual threads, and may block. */
+    /** Follows the leadership of this process. Calls alternate, run one at a time, and may block. */
     public interface Listener {
         /** Called when this process has become the leader. To resign, close the latch, not {@code leadership}. */
         void onElected(LockHandle leadership);
@@ -78,7 +79,7 @@ public final class LeaderLatch implements AutoCloseable {
     private void notifyListener(Listener listener, @Nullable LockHandle handle) {
         Runnable callback = handle == null ? listener::onRevoked : () -> listener.onElected(handle);
         lastCallback = lastCallback
-                .thenRunAsync(callback, Thread::startVirtualThread)
+                .thenRunAsync(callback, task -> Threads.start("actd-latch", task))
                 .exceptionally(failure -> {
                     System.getLogger("io.actd.client").log(Level.WARNING, "a listener failed", failure);
                     return null;

@@ -8,6 +8,7 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import io.actd.client.internal.Threads;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public final class LeaderSelector implements AutoCloseable {
         this.id = requireNonNull(id, "id");
         this.ttl = requireNonNull(ttl, "ttl");
         this.task = requireNonNull(task, "task");
-        this.thread = Thread.ofVirtual().name("actd-election-" + path).start(() -> {
+        this.thread = Threads.start("actd-election-" + path, () -> {
             try {
                 run();
             } finally {
@@ -87,7 +88,7 @@ public final class LeaderSelector implements AutoCloseable {
     }
 
     private void lead(LockHandle leadership) throws InterruptedException {
-        var leading = Thread.ofVirtual().name("actd-leader-" + path).unstarted(() -> {
+        var leading = Threads.unstarted("actd-leader-" + path, () -> {
             try {
                 task.lead(leadership);
             } catch (InterruptedException e) {

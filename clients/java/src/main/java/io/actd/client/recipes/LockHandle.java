@@ -7,6 +7,7 @@ import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import io.actd.client.internal.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +98,7 @@ public final class LockHandle implements AutoCloseable {
 
     /** Deletes the key in the background if {@code owned} holds. Retries until it succeeds or the session is lost. */
     static void deleteLater(Store store, Session session, Condition owned) {
-        Thread.ofVirtual().name("actd-release").start(() -> {
+        Threads.start("actd-release", () -> {
             while (session.isAlive()) {
                 try {
                     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);

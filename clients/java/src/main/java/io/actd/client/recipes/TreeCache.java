@@ -55,7 +55,7 @@ public final class TreeCache implements AutoCloseable {
 
         @Override
         public void onChange(List<Change> changes) {
-            apply(changes, changes.getLast().revision());
+            apply(changes, changes.get(changes.size() - 1).revision());
         }
 
         /** Reports the differences between the cached and the reloaded keys as changes, including deletions. */

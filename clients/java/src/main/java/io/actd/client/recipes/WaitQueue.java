@@ -124,7 +124,7 @@ final class WaitQueue {
         boolean held = await(
                 waiter,
                 predecessor,
-                ahead -> ahead.isEmpty() ? null : Keys.key(ahead.getFirst().key()),
+                ahead -> ahead.isEmpty() ? null : Keys.key(ahead.get(0).key()),
                 deadline);
         return held ? Optional.of(waiter) : Optional.empty();
     }

@@ -64,7 +64,7 @@ public final class EmbeddedServer {
 
     /** The URL for clients. */
     public String url() {
-        return node.clientUrls().getFirst();
+        return node.clientUrls().get(0);
     }
 
     /** Whether the member is the leader. */
@@ -109,7 +109,7 @@ public final class EmbeddedServer {
                 : List.of();
         long deadline = System.nanoTime() + EXPIRY_TIMEOUT.toNanos();
         // A new leader responds only after it has started the lease timers.
-        if (!leases.isEmpty()) isExpiring(member, leases.getFirst(), deadline);
+        if (!leases.isEmpty()) isExpiring(member, leases.get(0), deadline);
         clock.advance(time);
         for (long lease : leases) {
             while (System.nanoTime() - deadline < 0 && isExpiring(member, lease, deadline))
@@ -122,8 +122,9 @@ public final class EmbeddedServer {
         var stopping = new CompletableFuture<Boolean>();
         leader.timeToLive(
                 lease,
-                outcome -> stopping.complete(
-                        !(outcome instanceof Outcome.Success(LeaseTimeToLiveResponse left)) || left.getTTL() == 0));
+                outcome -> stopping.complete(!(outcome instanceof Outcome.Success success
+                                && success.response() instanceof LeaseTimeToLiveResponse left)
+                        || left.getTTL() == 0));
         return stopping.completeOnTimeout(true, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .join();
     }

@@ -60,15 +60,15 @@ public final class ActdSnapshotStore extends SnapshotStore {
         if (criteria.maxSequenceNr() < criteria.minSequenceNr())
             return FutureConverters.asScala(CompletableFuture.completedStage(Optional.empty()));
         var keys = range(id, criteria.minSequenceNr(), criteria.maxSequenceNr());
-        return FutureConverters.asScala(store.get(Op.get(keys).keysOnly())
-                .thenCompose(found -> newest(id, found.keyValues().reversed(), criteria)));
+        return FutureConverters.asScala(
+                store.get(Op.get(keys).keysOnly()).thenCompose(found -> newest(id, found.keyValues(), criteria)));
     }
 
     private CompletionStage<Optional<SelectedSnapshot>> newest(
-            String id, List<KeyValue> newestFirst, SnapshotSelectionCriteria criteria) {
-        if (newestFirst.isEmpty()) return CompletableFuture.completedStage(Optional.empty());
-        var candidate = newestFirst.getFirst();
-        var others = newestFirst.subList(1, newestFirst.size());
+            String id, List<KeyValue> oldestFirst, SnapshotSelectionCriteria criteria) {
+        if (oldestFirst.isEmpty()) return CompletableFuture.completedStage(Optional.empty());
+        var candidate = oldestFirst.get(oldestFirst.size() - 1);
+        var others = oldestFirst.subList(0, oldestFirst.size() - 1);
         return store.get(Op.get(Keys.key(candidate.key()))).thenCompose(found -> {
             var payload = found.first().map(keyValue -> Payload.of(keyValue.value()));
             var metadata = new SnapshotMetadata(

@@ -78,8 +78,8 @@ final class EventBatch {
     static List<EventBatch> split(List<Write> writes) {
         var batches = new ArrayList<EventBatch>();
         for (var write : writes) {
-            if (batches.isEmpty() || !batches.getLast().hasRoomFor(write)) batches.add(new EventBatch());
-            batches.getLast().add(write);
+            if (batches.isEmpty() || !batches.get(batches.size() - 1).hasRoomFor(write)) batches.add(new EventBatch());
+            batches.get(batches.size() - 1).add(write);
         }
         return batches;
     }
@@ -98,11 +98,11 @@ final class EventBatch {
     }
 
     long firstSequence() {
-        return writes.getFirst().first;
+        return writes.get(0).first;
     }
 
     Write lastWrite() {
-        return writes.getLast();
+        return writes.get(writes.size() - 1);
     }
 
     /** @param newId whether these are the first events of the persistence ID */

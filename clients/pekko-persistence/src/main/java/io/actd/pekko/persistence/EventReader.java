@@ -35,14 +35,15 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
     CompletionStage<Page> page(String id, Range range) {
         // A write's key ends in its last sequence number, which may lie beyond the range. Each write has an event.
         long from = Math.max(1, range.from);
-        long limit = Math.clamp(range.to - from + 1, 1, WRITES_PER_PAGE);
+        long limit = Math.max(1, Math.min(range.to - from + 1, WRITES_PER_PAGE));
         return read(
                 id, range, Op.get(keys.events(id).between(from, Long.MAX_VALUE)).limit(limit));
     }
 
     /** Reads the events that an entry of a tag's index lists, and the events between them. */
     CompletionStage<List<PersistentRepr>> events(TagEntry entry) {
-        var range = new Range(entry.sequences().getFirst(), entry.sequences().getLast());
+        var sequences = entry.sequences();
+        var range = new Range(sequences.get(0), sequences.get(sequences.size() - 1));
         return read(entry.id(), range, Op.get(keys.events(entry.id()).between(range.from, entry.last())))
                 .thenApply(Page::events);
     }

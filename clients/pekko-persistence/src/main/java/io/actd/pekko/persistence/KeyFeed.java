@@ -76,7 +76,8 @@ record KeyFeed(AsyncStore store) {
             if (keyValue.modRevision() > after && keyValue.modRevision() <= upTo) found.add(keyValue);
         }
         if (!page.hasMore()) return CompletableFuture.completedStage(new Result.GetResult(found, found.size(), upTo));
-        return store.get(Op.get(keys.after(page.keyValues().getLast().key())).limit(PAGE_SIZE))
+        var last = page.keyValues().get(page.keyValues().size() - 1);
+        return store.get(Op.get(keys.after(last.key())).limit(PAGE_SIZE))
                 .thenCompose(next -> scan(keys, next, after, upTo, found));
     }
 
