@@ -10,16 +10,14 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
-import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ManagedChange;
-import io.actd.protocol.api.ManagedUpdate;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSettings;
 import java.nio.file.Path;
@@ -30,20 +28,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas of a managed cluster. No member runs the policy: the tests make its decisions. */
+/** Replicas of a managed cluster. The policy is paused: the tests make its decisions. */
 @Tag("slow")
 class ReplicaTest {
     @TempDir
     Path dir;
 
     private TestCluster managedCluster() {
-        var cluster =
-                TestCluster.ofThree(dir, new CorruptionCheckSettings(false, Duration.ZERO, Duration.ofMillis(200)));
-        cluster.awaitAll("version", m -> m.api().state().members().allows(Feature.MANAGED_MEMBERSHIP));
-        var enable = ManagedUpdate.newBuilder()
-                .setEnable(MembershipSettings.newBuilder().setVoters(3));
-        var leader = cluster.leader().api();
-        propose(leader, leader.internalCommand(InternalRaftRequest.newBuilder().setManagedUpdate(enable)));
+        var paused =
+                MembershipSettings.newBuilder().setVoters(3).setPaused(true).build();
+        var cluster = TestCluster.ofThree(
+                dir,
+                new MemberConfig.Reconfiguration(false, 1, paused, ""),
+                new CorruptionCheckSettings(false, Duration.ZERO, Duration.ofMillis(200)));
+        cluster.awaitAll(
+                "managed", m -> m.api().state().members().managed().get().hasSettings());
         return cluster;
     }
 

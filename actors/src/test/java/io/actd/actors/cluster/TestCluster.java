@@ -72,7 +72,11 @@ final class TestCluster implements AutoCloseable {
 
     /** Bootstraps three members that check for corrupt stores. */
     static TestCluster ofThree(Path dir, CorruptionCheckSettings checks) {
-        var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
+        return ofThree(dir, UNCHECKED, checks);
+    }
+
+    static TestCluster ofThree(Path dir, MemberConfig.Reconfiguration reconfiguration, CorruptionCheckSettings checks) {
+        var cluster = new TestCluster(dir, reconfiguration, ELECTION_TIMEOUT);
         cluster.corruptionChecks = checks;
         return started(cluster.addThree(VERSION, VERSION, VERSION));
     }
