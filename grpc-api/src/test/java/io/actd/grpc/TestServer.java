@@ -140,8 +140,38 @@ public final class TestServer implements AutoCloseable {
             String settings,
             MemoryBudgets memory)
             throws Exception {
+        return start(dir, config, metrics, quotaBytes, view, tls, settings, environment(Clock.system(), memory));
+    }
+
+    /** With this clock. */
+    public static TestServer start(Path dir, ApiConfig config, Supplier<SslContext> tls, Clock clock) throws Exception {
+        return start(
+                dir,
+                config,
+                ApiMetrics.NONE,
+                2L << 30,
+                api -> api,
+                tls,
+                "",
+                environment(clock, MemoryBudgets.ofHeap(1 << 30)));
+    }
+
+    private static Environment environment(Clock clock, MemoryBudgets memory) {
+        return new Environment(clock, new SystemDisk(), new Random(7), new Failpoints(), memory);
+    }
+
+    private static TestServer start(
+            Path dir,
+            ApiConfig config,
+            ApiMetrics metrics,
+            long quotaBytes,
+            UnaryOperator<MemberApi> view,
+            Supplier<SslContext> tls,
+            String settings,
+            Environment environment)
+            throws Exception {
         var ready = new CompletableFuture<MemberApi>();
-        var environment = new Environment(Clock.system(), new SystemDisk(), new Random(7), new Failpoints(), memory);
+
         var system = ActorSystem.create(
                 Member.create(
                         memberConfig(dir, quotaBytes),

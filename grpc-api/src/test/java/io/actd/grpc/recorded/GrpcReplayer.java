@@ -12,7 +12,6 @@ import io.actd.actors.request.JwtClaims;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.auth.JwtTokenProvider;
-import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.protocol.api.Rpc;
 import io.actd.protocol.election.Elections;
@@ -52,6 +51,7 @@ final class GrpcReplayer implements AutoCloseable {
     private final Placeholders placeholders = new Placeholders();
     private final Map<String, String> tokens = new HashMap<>();
     private final Map<String, OpenCall> open = new HashMap<>();
+    private final PausableClock clock = new PausableClock();
     private TestServer server;
 
     GrpcReplayer(JsonNode scenario) throws Exception {
@@ -67,13 +67,17 @@ final class GrpcReplayer implements AutoCloseable {
         settings.auth = flags.login();
         var config = settings.build("3.7.1");
         var context = flags.has("cert-file") ? certificates.server(flags.has("client-cert-auth")) : null;
-        return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, context, "");
+        return TestServer.start(dir, config, context, clock);
     }
 
     void replay() throws Exception {
         int number = 0;
+        int waits = scenario.findValues("wait_ms").size();
         for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
+            // Up to the last wait, the steps take none of the member's time, so no lease or token ends early.
+            if (step.has("wait_ms")) waits--;
+            clock.setPaused(waits > 0 && !step.has("wait_ms"));
             if (text(step, "note").startsWith("[Q]")) {
                 // An etcd bug that actd does not reproduce. If it affects keys, the stores differ from here on.
                 if (step.has("quiet")) return;
