@@ -25,6 +25,7 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
@@ -32,6 +33,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.lang.ref.WeakReference;
@@ -47,6 +49,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +158,43 @@ class BurstTest {
                         PUT.toBuilder().setValue(VALUE.substring(0, valueBytes)).build()),
                 0);
         assertEquals(count, calls.get("k").getKvs(0).getVersion());
+    }
+
+    /** grpc-java sends the headers of a burst before its bodies. */
+    @Test
+    @Tag("slow")
+    void moreHeadersThanFitInMemory_waitInTheClient() throws Exception {
+        var channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
+                .usePlaintext()
+                .disableRetry()
+                .build();
+        channels.add(channel);
+        assertAllServed(send(1, 1, "Range", GET), 0);
+        var method = TestServer.method(
+                MethodDescriptor.MethodType.CLIENT_STREAMING,
+                "etcdserverpb.KV/Range",
+                GET,
+                RangeResponse.getDefaultInstance());
+        var statuses = new LinkedBlockingQueue<Status>();
+        var open = IntStream.range(0, 10_000)
+                .mapToObj(i -> channel.newCall(method, CallOptions.DEFAULT))
+                .toList();
+        for (var call : open)
+            call.start(
+                    new ClientCall.Listener<>() {
+
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            statuses.add(status);
+                        }
+                    },
+                    new Metadata());
+        for (var call : open) {
+            call.request(1);
+            call.sendMessage(GET);
+            call.halfClose();
+        }
+        for (var call : open) assertEquals(Status.Code.OK, statuses.take().getCode());
     }
 
     @Test

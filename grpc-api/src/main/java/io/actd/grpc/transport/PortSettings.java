@@ -15,6 +15,11 @@ final class PortSettings {
     /** The memory for connections holds the initial windows of this many streams, if they are not smaller than a frame. */
     private static final int WINDOWS_PER_BUDGET = 768;
 
+    /** Flow control does not cover headers, so a client may open only as many streams as the memory for connections can queue. */
+    private static final int BYTES_PER_STREAM = 2 << 10;
+
+    private static final int MIN_STREAMS = 1024;
+
     final int initialWindowBytes; // what a client may send on a new stream before memory is reserved for it
     final int connectionWindowBytes; // what it may send on all streams before it learns of a smaller initial window
     final int maxConnections;
@@ -36,7 +41,8 @@ final class PortSettings {
                 heapBytes / MAX_HEAP_BYTES_PER_CONNECTION,
                 heapBytes / MIN_HEAP_BYTES_PER_CONNECTION);
         backlog = config.getInt("server.backlog");
-        maxStreams = limits.maxConcurrentStreams();
+        maxStreams =
+                (int) Math.min(limits.maxConcurrentStreams(), Math.max(MIN_STREAMS, memoryBytes / BYTES_PER_STREAM));
         idleFramesPerSecond = config.getInt("idle-frames-per-second");
         requestTimeout = config.getDuration("request-receive-timeout");
         var keepAlive = limits.keepAlive();
