@@ -5,6 +5,9 @@ import static io.actd.cli.common.CommandException.badArguments;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +17,14 @@ import picocli.CommandLine.Option;
 final class CheckOptions {
     private static final Pattern ADDRESS = Pattern.compile("(?:[\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):(\\d{1,5})");
     private static final Pattern URL = Pattern.compile("(https?)://([^/?#]+?)(:\\d+)?(/.*)?");
+    private static final Pattern HEADER = Pattern.compile("([\\w!#$%&'*+.^`|~-]+):([\\t\\p{Print}]*)");
 
     @Option(names = "--http", paramLabel = "PATH|URL", description = "checks that a GET has the status 2xx")
     @Nullable
     String http;
+
+    @Option(names = "--header", paramLabel = "NAME:VALUE", description = "header of the GET, such as Host; repeatable")
+    List<String> headers = new ArrayList<>();
 
     @Option(names = "--tcp", description = "checks that a connection is accepted")
     boolean tcp;
@@ -38,6 +45,12 @@ final class CheckOptions {
 
     @Option(names = "--tls-skip-verify", description = "probes over TLS, and accepts any certificate")
     boolean tlsSkipVerify;
+
+    @Option(
+            names = "--tls-server-name",
+            description = "probes over TLS, with this name for SNI and the certificate (default: the target's host)")
+    @Nullable
+    String tlsServerName;
 
     @Option(names = "--interval", description = "time between probes, at least 1s (default 10s)")
     @Nullable
@@ -62,12 +75,16 @@ final class CheckOptions {
         if (Stream.of(http != null, tcp, grpc).filter(given -> given).count() > 1)
             throw badArguments("--http, --tcp and --grpc exclude each other");
         if (grpcService != null && !grpc) throw badArguments("--grpc-service needs --grpc");
-        if (tcp && (tls || tlsSkipVerify)) throw badArguments("TLS needs --http or --grpc");
+        if (!headers.isEmpty() && http == null) throw badArguments("--header needs --http");
+        boolean secure = tls || tlsSkipVerify || tlsServerName != null;
+        if (tcp && secure) throw badArguments("TLS needs --http or --grpc");
         if (http != null) putHttp(json.put("type", "http"), http);
         else if (tcp || grpc) json.put("type", tcp ? "tcp" : "grpc");
         if (grpcService != null) json.put("service", grpcService);
         if (target != null) json.put("target", requireAddress(target));
-        if (tls || tlsSkipVerify) json.put("tls", true);
+        if (!headers.isEmpty()) putHeaders(json.putObject("headers"));
+        if (secure) json.put("tls", true);
+        if (tlsServerName != null) json.put("tls_server_name", tlsServerName);
         if (tlsSkipVerify) json.put("tls_skip_verify", true);
         if (interval != null) putDuration(json, "interval", interval, "1s", "24h");
         if (timeout != null) putDuration(json, "timeout", timeout, "10ms", "30s");
@@ -97,6 +114,16 @@ final class CheckOptions {
             if (secure) json.put("tls", true);
         } else {
             throw badArguments("--http takes a path such as /health or, without --target, a URL");
+        }
+    }
+
+    private void putHeaders(ObjectNode json) {
+        var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        for (var text : headers) {
+            var header = HEADER.matcher(text);
+            if (!header.matches()) throw badArguments("--header takes NAME:VALUE in printable ASCII");
+            if (!names.add(header.group(1))) throw badArguments("--header " + header.group(1) + " is repeated");
+            json.put(header.group(1), header.group(2).strip());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.actd.cli.actdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdctl.ActdctlRunner.Result;
@@ -135,6 +136,9 @@ class ServiceCommandsTest {
             bad/x a:1                             | a service name consists of
             bad a:1 --tcp --grpc                  | --http, --tcp and --grpc exclude each other
             bad a:1 --interval 5s                 | the flags of a check need --http, --tcp or --grpc
+            bad a:1 --tcp --header a:b            | --header needs --http
+            bad a:1 --http / --header a           | --header takes NAME:VALUE
+            bad a:1 --tcp --tls-server-name a     | TLS needs --http or --grpc
             bad a:1 --http health                 | --http takes a path
             bad a:1 --tcp --interval 10ms         | --interval must be from 1s to 24h
             bad a:1 --tcp --failure-threshold 0   | --failure-threshold must be from 1 to 100
@@ -143,6 +147,18 @@ class ServiceCommandsTest {
         var result = run("service register " + arguments);
         assertTrue(result.err().startsWith("Error: " + error), result.err());
         assertEquals("[]\n", list("bad"));
+    }
+
+    @Test
+    void headersAndServerName_areStoredButNotListed() {
+        run("service register named ADDRESS --http / --header Host:a:1 --header X-Token:secret,b --tls-server-name a");
+
+        var stored = run("get /health/checks/named/ --prefix").out().replace('"', '\'');
+        assertTrue(
+                stored.contains("'headers':{'Host':'a:1','X-Token':'secret,b'},'tls':true,'tls_server_name':'a'"),
+                stored);
+        assertFalse(list("named").contains("secret"));
+        run("service deregister named ADDRESS");
     }
 
     private static String awaitListed(String name, String text) {

@@ -13,8 +13,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import javax.net.ssl.SNIHostName;
 
 /** Reads and validates the key and the JSON of a check definition, which docs/how-to/health-checks.md describes. */
 final class DefinitionParser {
@@ -31,10 +34,20 @@ final class DefinitionParser {
             "service",
             "tls",
             "tls_skip_verify",
+            "tls_server_name",
+            "headers",
             "interval",
             "timeout",
             "success_threshold",
             "failure_threshold");
+
+    private static final int MAX_HEADERS = 16;
+    private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\p{Print}]*");
+
+    /** With these, a probe would be more than one request without a body. */
+    private static final Set<String> RESERVED_HEADERS =
+            Set.of("connection", "content-length", "transfer-encoding", "upgrade");
 
     private DefinitionParser() {}
 
@@ -62,11 +75,14 @@ final class DefinitionParser {
         if (!isInstance(id)) throw new IllegalArgumentException("the key must end with NAME/HOST:PORT");
         var json = object(value);
         var type = type(json);
+        var target = target(text(json, "target", address(id)));
         var probe = new Probe(
                 type,
-                target(text(json, "target", address(id))),
+                target,
                 type == Probe.Type.HTTP ? path(text(json, "path", "/")) : text(json, "service", ""),
+                headers(json),
                 tls(json),
+                serverName(json, target),
                 duration(json, "timeout", "5s", Duration.ofMillis(10), Duration.ofSeconds(30)));
         return new Definition.Valid(
                 probe,
@@ -101,6 +117,8 @@ final class DefinitionParser {
                     default -> throw new IllegalArgumentException("type must be http, tcp or grpc");
                 };
         if (type != Probe.Type.HTTP && json.has("path")) throw new IllegalArgumentException("path needs the type http");
+        if (type != Probe.Type.HTTP && json.has("headers"))
+            throw new IllegalArgumentException("headers needs the type http");
         if (type != Probe.Type.GRPC && json.has("service"))
             throw new IllegalArgumentException("service needs the type grpc");
         if (type == Probe.Type.TCP && flag(json, "tls"))
@@ -128,6 +146,38 @@ final class DefinitionParser {
             // reported below
         }
         throw new IllegalArgumentException("path must be the path of a URL, such as /health");
+    }
+
+    /** No reason quotes a value, because reasons go to the log and to the status key. */
+    private static Map<String, String> headers(JsonNode json) {
+        var object = json.path("headers");
+        if (object.isMissingNode()) return Map.of();
+        if (!object.isObject() || object.size() > MAX_HEADERS)
+            throw new IllegalArgumentException("headers must be an object of at most " + MAX_HEADERS + " fields");
+        var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        for (var header : object.properties()) {
+            var name = header.getKey();
+            var value = header.getValue().textValue();
+            if (!HEADER_NAME.matcher(name).matches()) throw new IllegalArgumentException("a header name is invalid");
+            if (RESERVED_HEADERS.contains(Ascii.toLowerCase(name)))
+                throw new IllegalArgumentException("the header " + name + " cannot be set");
+            if (value == null || !HEADER_VALUE.matcher(value).matches())
+                throw new IllegalArgumentException("a header value is not a string of printable ASCII");
+            if (headers.put(name, value.strip()) != null) throw new IllegalArgumentException("a header is repeated");
+        }
+        return Map.copyOf(headers);
+    }
+
+    private static String serverName(JsonNode json, HostAndPort target) {
+        var name = text(json, "tls_server_name", target.getHost()).replaceFirst("\\.$", "");
+        if (!json.has("tls_server_name")) return name;
+        if (!flag(json, "tls")) throw new IllegalArgumentException("tls_server_name needs tls");
+        try {
+            if (name.matches("[\\w.-]{1,253}")) return new SNIHostName(name).getAsciiName();
+        } catch (IllegalArgumentException e) {
+            // reported below
+        }
+        throw new IllegalArgumentException("tls_server_name must be a host name");
     }
 
     private static Tls tls(JsonNode json) {

@@ -1,5 +1,6 @@
 package io.actd.registry.health;
 
+import com.google.common.net.HostAndPort;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
@@ -8,6 +9,7 @@ import io.actd.registry.health.Probe.Result;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.StreamObserver;
@@ -15,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /** Probes of the standard gRPC health service, each on a new channel that closes with its result. Confined to the event loop. */
@@ -27,13 +30,15 @@ final class GrpcProbes {
     /** Passes if the service is SERVING. A channel to a socket address uses neither a resolver nor a proxy. */
     void check(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws SSLException {
         var builder = NettyChannelBuilder.forAddress(address)
-                .overrideAuthority(probe.target().toString())
+                .overrideAuthority(
+                        HostAndPort.fromParts(probe.serverName(), probe.target().getPort())
+                                .toString())
                 .userAgent("actd-health-check")
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry()
                 .directExecutor();
         if (probe.tls() == Probe.Tls.OFF) builder.usePlaintext();
-        else builder.sslContext(context(probe.tls()));
+        else builder.sslContext(withServerName(probe));
         var channel = builder.build();
         result.whenComplete((any, cancelled) -> channel.shutdownNow());
         var request = HealthCheckRequest.newBuilder().setService(probe.resource());
@@ -58,6 +63,15 @@ final class GrpcProbes {
                 result.complete(Result.of(false, "gRPC call ended without a response"));
             }
         });
+    }
+
+    private SslContext withServerName(Probe probe) throws SSLException {
+        return new DelegatingSslContext(context(probe.tls())) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                probe.indicateServerName(engine);
+            }
+        };
     }
 
     private SslContext context(Probe.Tls tls) throws SSLException {

@@ -21,6 +21,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
@@ -62,14 +64,15 @@ final class Prober implements AutoCloseable {
     }
 
     private void start(Probe probe, CompletableFuture<Result> result) {
+        var atTimeout =
+                new AtomicReference<>(Result.of(false, "timed out after " + GoDuration.format(probe.timeout())));
         var timeout = loop.schedule(
-                () -> result.complete(Result.of(false, "timed out after " + GoDuration.format(probe.timeout()))),
-                probe.timeout().toNanos(),
-                TimeUnit.NANOSECONDS);
+                () -> result.complete(atTimeout.get()), probe.timeout().toNanos(), TimeUnit.NANOSECONDS);
         result.whenComplete((any, cancelled) -> timeout.cancel(false));
         var host = probe.target().getHost();
         try {
-            if (InetAddresses.isInetAddress(host)) connect(probe, result, InetAddresses.forString(host));
+            if (InetAddresses.isInetAddress(host))
+                connect(probe, result, atTimeout::set, InetAddresses.forString(host));
             else
                 resolving
                         .computeIfAbsent(host, this::resolve)
@@ -77,7 +80,7 @@ final class Prober implements AutoCloseable {
                                 addresses -> {
                                     if (addresses.length == 0)
                                         result.complete(Result.of(false, "cannot resolve " + host));
-                                    else connect(probe, result, addresses);
+                                    else connect(probe, result, atTimeout::set, addresses);
                                 },
                                 loop);
         } catch (RejectedExecutionException e) {
@@ -100,7 +103,8 @@ final class Prober implements AutoCloseable {
         return lookup;
     }
 
-    private void connect(Probe probe, CompletableFuture<Result> result, InetAddress... addresses) {
+    private void connect(
+            Probe probe, CompletableFuture<Result> result, Consumer<Result> atTimeout, InetAddress... addresses) {
         if (result.isDone()) return;
         var address = Arrays.stream(addresses).filter(this::isAllowed).findFirst();
         if (address.isEmpty()) {
@@ -112,7 +116,7 @@ final class Prober implements AutoCloseable {
         try {
             switch (probe.type()) {
                 case TCP -> sockets.tcp(socket, result);
-                case HTTP -> sockets.http(probe, socket, result);
+                case HTTP -> sockets.http(probe, socket, result, atTimeout);
                 case GRPC -> grpc.check(probe, socket, result);
             }
         } catch (SSLException | RuntimeException e) {

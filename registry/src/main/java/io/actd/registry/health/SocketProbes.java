@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.actd.registry.health.Probe.Result;
 import io.actd.registry.health.Probe.Tls;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,9 +18,12 @@ import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -31,7 +35,9 @@ import java.security.cert.CertificateException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TCP and HTTP probes, each on a new connection that closes with its result. They use Netty because the JDK's HTTP client
@@ -41,6 +47,7 @@ final class SocketProbes {
     private static final int MAX_LINE_BYTES = 4 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final int MAX_INTERIM_RESPONSES = 4;
+    private static final int MAX_RESPONSE_BYTES = (1 << 20) + MAX_HEADER_BYTES;
 
     private final EventLoop loop;
     private final Map<Tls, SslContext> contexts = new EnumMap<>(Tls.class);
@@ -59,19 +66,28 @@ final class SocketProbes {
         });
     }
 
-    /** Passes if a GET has the status 2xx. Does not wait for the body. */
-    void http(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws SSLException {
+    /**
+     * Passes if a GET has the status 2xx, whatever becomes of the body. The body is read and discarded, because a server
+     * fails to write to a closed connection.
+     *
+     * @param atTimeout takes the result that applies if the body does not end in time
+     */
+    void http(Probe probe, InetSocketAddress address, CompletableFuture<Result> result, Consumer<Result> atTimeout)
+            throws SSLException {
         var tls = probe.tls() == Tls.OFF ? null : context(probe.tls());
         connect(address, result, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                var target = probe.target();
-                if (tls != null)
-                    channel.pipeline().addLast(tls.newHandler(channel.alloc(), target.getHost(), target.getPort()));
+                if (tls != null) {
+                    var handler = tls.newHandler(channel.alloc(), probe.serverName(), address.getPort());
+                    probe.indicateServerName(handler.engine());
+                    channel.pipeline().addLast(handler);
+                }
                 channel.pipeline()
                         .addLast(
+                                new ResponseLimit(),
                                 new HttpClientCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_LINE_BYTES),
-                                new HttpExchange(probe, result));
+                                new HttpExchange(probe, result, atTimeout));
             }
         });
     }
@@ -113,14 +129,31 @@ final class SocketProbes {
         return context;
     }
 
-    private static final class HttpExchange extends SimpleChannelInboundHandler<HttpResponse> {
+    /** Precedes the codec, so that the framing of chunks counts too. */
+    private static final class ResponseLimit extends ChannelInboundHandlerAdapter {
+        private long bytes;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            bytes += ((ByteBuf) message).readableBytes();
+            context.fireChannelRead(message);
+            if (bytes > MAX_RESPONSE_BYTES) context.close();
+        }
+    }
+
+    private static final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         private final Probe probe;
         private final CompletableFuture<Result> result;
+        private final Consumer<Result> atTimeout;
         private int interimResponses;
 
-        HttpExchange(Probe probe, CompletableFuture<Result> result) {
+        /** Null until the final status has arrived. */
+        private @Nullable Result byStatus;
+
+        HttpExchange(Probe probe, CompletableFuture<Result> result, Consumer<Result> atTimeout) {
             this.probe = probe;
             this.result = result;
+            this.atTimeout = atTimeout;
         }
 
         @Override
@@ -131,28 +164,39 @@ final class SocketProbes {
                     .set(HttpHeaderNames.USER_AGENT, "actd-health-check")
                     .set(HttpHeaderNames.ACCEPT, "*/*")
                     .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            probe.headers().forEach(request.headers()::set);
             context.writeAndFlush(request);
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext context, HttpResponse response) {
+        protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+            if (part.decoderResult().isFailure()) end(Result.of(false, "invalid HTTP response"));
+            else if (part instanceof HttpResponse response) onStatus(response);
+            else if (part instanceof LastHttpContent && byStatus != null) result.complete(byStatus);
+        }
+
+        private void onStatus(HttpResponse response) {
             var kind = response.status().codeClass();
+            if (kind == HttpStatusClass.INFORMATIONAL && ++interimResponses <= MAX_INTERIM_RESPONSES) return;
             var output = "HTTP status " + response.status().code();
-            if (response.decoderResult().isFailure()) result.complete(Result.of(false, "invalid HTTP response"));
-            else if (kind == HttpStatusClass.REDIRECTION)
-                result.complete(Result.of(false, output + "; redirects are not followed"));
-            else if (kind != HttpStatusClass.INFORMATIONAL || ++interimResponses > MAX_INTERIM_RESPONSES)
-                result.complete(Result.of(kind == HttpStatusClass.SUCCESS, output));
+            if (kind == HttpStatusClass.REDIRECTION) output += "; redirects are not followed";
+            byStatus = Result.of(kind == HttpStatusClass.SUCCESS, output);
+            atTimeout.accept(byStatus);
+            if (HttpUtil.getContentLength(response, 0L) > MAX_RESPONSE_BYTES) result.complete(byStatus);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            result.complete(Result.of(false, "connection closed without a response"));
+            end(Result.of(false, "connection closed without a response"));
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            result.complete(failure(cause));
+            end(failure(cause));
+        }
+
+        private void end(Result withoutStatus) {
+            result.complete(byStatus == null ? withoutStatus : byStatus);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,8 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DefinitionParserTest {
     @Test
     void onlyAType_probesTheInstanceWithDefaults() {
-        var probe =
-                new Probe(Probe.Type.HTTP, HostAndPort.fromParts("::1", 80), "/", Probe.Tls.OFF, Duration.ofSeconds(5));
+        var probe = new Probe(
+                Probe.Type.HTTP,
+                HostAndPort.fromParts("::1", 80),
+                "/",
+                Map.of(),
+                Probe.Tls.OFF,
+                "::1",
+                Duration.ofSeconds(5));
         assertEquals(
                 new Definition.Valid(probe, Duration.ofSeconds(10), 1, 3), parse("web/[::1]:80", "{'type':'http'}"));
     }
@@ -22,7 +29,13 @@ class DefinitionParserTest {
     @Test
     void allFields_overrideTheDefaults() {
         var probe = new Probe(
-                Probe.Type.GRPC, HostAndPort.fromParts("db", 9), "a.B", Probe.Tls.UNVERIFIED, Duration.ofMillis(500));
+                Probe.Type.GRPC,
+                HostAndPort.fromParts("db", 9),
+                "a.B",
+                Map.of(),
+                Probe.Tls.UNVERIFIED,
+                "db",
+                Duration.ofMillis(500));
         assertEquals(
                 new Definition.Valid(probe, Duration.ofMinutes(1), 2, 4),
                 parse(
@@ -44,6 +57,15 @@ class DefinitionParserTest {
             {'type':'http','tls':'yes'}             | tls must be true or false
             {'type':'http','path':'/\\r\\nX: y'}    | path must be the path of a URL, such as /health
             {'type':'http','path':'http://other/'}  | path must be the path of a URL, such as /health
+            {'type':'grpc','headers':{}}            | headers needs the type http
+            {'type':'http','headers':['a']}         | headers must be an object of at most 16 fields
+            {'type':'http','headers':{'a b':''}}    | a header name is invalid
+            {'type':'http','headers':{'a':'\\nb:'}} | a header value is not a string of printable ASCII
+            {'type':'http','headers':{'a':1}}       | a header value is not a string of printable ASCII
+            {'type':'http','headers':{'a':'','A':''}} | a header is repeated
+            {'type':'http','headers':{'Upgrade':''}} | the header Upgrade cannot be set
+            {'type':'http','tls_server_name':'a'}   | tls_server_name needs tls
+            {'type':'http','tls':true,'tls_server_name':'a..b'} | tls_server_name must be a host name
             {'type':'tcp','target':'a'}             | target must be HOST:PORT
             {'type':'tcp','target':'a:65536'}       | target must be HOST:PORT
             {'type':'tcp','interval':'999ms'}       | interval must be a duration from "1s" to "24h0m0s"

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -100,7 +101,7 @@ class ProberTest {
     void hostOutsideTheNetworks_isRejectedWithoutAConnection(String host) throws IOException {
         try (var target = new HttpTarget();
                 var prober = new Prober(List.of(Network.parse("0.0.0.0/2")))) {
-            var probe = new Probe(Probe.Type.HTTP, HostAndPort.fromParts(host, target.port()), "/", Tls.OFF, LONG);
+            var probe = definition(Probe.Type.HTTP, HostAndPort.fromParts(host, target.port()), "/", Tls.OFF);
             assertEquals(
                     new Result(Probe.Verdict.REJECTED, host + " is outside --health-check-networks"),
                     prober.probe(probe).join());
@@ -112,11 +113,11 @@ class ProberTest {
     void manyProbesHang_anotherIsNotDelayed() throws IOException {
         try (var silent = new ServerSocket(0, 1000, LOOPBACK)) {
             var target = HostAndPort.fromParts("127.0.0.1", silent.getLocalPort());
-            var hanging = Stream.generate(() -> PROBER.probe(new Probe(Probe.Type.HTTP, target, "/", Tls.OFF, LONG)))
+            var hanging = Stream.generate(() -> PROBER.probe(definition(Probe.Type.HTTP, target, "/", Tls.OFF)))
                     .limit(300)
                     .toList();
 
-            assertTrue(PROBER.probe(new Probe(Probe.Type.TCP, target, "", Tls.OFF, LONG))
+            assertTrue(PROBER.probe(definition(Probe.Type.TCP, target, "", Tls.OFF))
                     .join()
                     .passed());
             assertFalse(hanging.stream().anyMatch(CompletableFuture::isDone));
@@ -142,7 +143,7 @@ class ProberTest {
     private static Result respond(String response, Tls tls) throws IOException {
         try (var server = new ServerSocket(0, 1, LOOPBACK)) {
             var target = HostAndPort.fromParts("127.0.0.1", server.getLocalPort());
-            var result = PROBER.probe(new Probe(Probe.Type.HTTP, target, "/", tls, LONG));
+            var result = PROBER.probe(definition(Probe.Type.HTTP, target, "/", tls));
             try (var connection = server.accept()) {
                 connection.getOutputStream().write(response.getBytes(US_ASCII));
                 return result.join();
@@ -155,8 +156,12 @@ class ProberTest {
     }
 
     private static Result probe(Probe.Type type, String host, int port, String resource, Tls tls) {
-        return PROBER.probe(new Probe(type, HostAndPort.fromParts(host, port), resource, tls, LONG))
+        return PROBER.probe(definition(type, HostAndPort.fromParts(host, port), resource, tls))
                 .join();
+    }
+
+    private static Probe definition(Probe.Type type, HostAndPort target, String resource, Tls tls) {
+        return new Probe(type, target, resource, Map.of(), tls, target.getHost(), LONG);
     }
 
     /** The name of a service is its status. */
