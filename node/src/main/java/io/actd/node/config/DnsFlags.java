@@ -1,5 +1,7 @@
 package io.actd.node.config;
 
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
@@ -8,7 +10,9 @@ import io.actd.registry.dns.DnsSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.xbill.DNS.ResolverConfig;
 
 /** Reads and validates the flags of the DNS server. */
 final class DnsFlags {
@@ -16,6 +20,13 @@ final class DnsFlags {
     private static final int MAX_DOMAIN_LENGTH = 200;
 
     private static final Duration MAX_TTL = Duration.ofHours(24);
+
+    private static final int MIN_UDP_BYTES = 512;
+
+    /** The largest UDP payload over IPv4. */
+    private static final int MAX_UDP_BYTES = 65_507;
+
+    private static final int DNS_PORT = 53;
 
     private DnsFlags() {}
 
@@ -36,7 +47,35 @@ final class DnsFlags {
                 domain(flags),
                 ttl(flags),
                 flags.text("service-prefix"),
-                coreDnsPrefix(flags)));
+                coreDnsPrefix(flags),
+                maxUdpBytes(flags),
+                recursors(flags)));
+    }
+
+    private static int maxUdpBytes(FlagValues flags) throws ConfigException {
+        long bytes = flags.number("dns-max-udp-bytes");
+        if (bytes < MIN_UDP_BYTES || bytes > MAX_UDP_BYTES) {
+            throw new ConfigException("--dns-max-udp-bytes must be from " + MIN_UDP_BYTES + " to " + MAX_UDP_BYTES
+                    + " (set to " + bytes + ")");
+        }
+        return (int) bytes;
+    }
+
+    private static List<InetSocketAddress> recursors(FlagValues flags) throws ConfigException {
+        var texts = flags.list("dns-recursors");
+        if (texts.isEmpty())
+            return List.copyOf(ResolverConfig.getCurrentConfig().servers());
+        if (texts.equals(List.of("none"))) return List.of();
+        var recursors = new ArrayList<InetSocketAddress>();
+        for (var text : texts) {
+            try {
+                var address = HostAndPort.fromString(text).withDefaultPort(DNS_PORT);
+                recursors.add(new InetSocketAddress(InetAddresses.forString(address.getHost()), address.getPort()));
+            } catch (IllegalArgumentException e) {
+                throw new ConfigException("--dns-recursors " + text + ": expected IP or IP:PORT");
+            }
+        }
+        return List.copyOf(recursors);
     }
 
     private static InetSocketAddress address(String text) throws ConfigException {

@@ -68,6 +68,8 @@ class ConfigValidatorTest {
                 "--listen-dns-urls=dns://host:53|--listen-dns-urls dns://host:53: expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
                 "--listen-dns-urls=dns://[::1]:53 --dns-domain=a..b|--dns-domain must be a domain name of at most 200 characters (set to \"a..b\")",
                 "--listen-dns-urls=udp://[::1]:53 --dns-ttl=1.5s|--dns-ttl must be whole seconds from 0s to 24h (set to 1.5s)",
+                "--listen-dns-urls=udp://[::1]:53 --dns-max-udp-bytes=511|--dns-max-udp-bytes must be from 512 to 65507 (set to 511)",
+                "--listen-dns-urls=udp://[::1]:53 --dns-recursors=::1,host|--dns-recursors host: expected IP or IP:PORT",
                 "--listen-dns-urls=tcp://[::1]:53 --dns-coredns-prefix=/|--dns-coredns-prefix and --service-prefix must not overlap",
                 "--listen-management-urls=http://host:1|expected IP in URL for binding (http://host:1)",
                 // V15

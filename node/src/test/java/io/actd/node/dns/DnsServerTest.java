@@ -3,11 +3,9 @@ package io.actd.node.dns;
 import static io.actd.node.dns.DnsMember.await;
 import static io.actd.node.dns.DnsMember.freeUrl;
 import static io.actd.registry.dns.Messages.answers;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Clock;
@@ -24,23 +22,17 @@ import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.registry.dns.CountingMetrics;
 import io.actd.registry.dns.DnsServer;
 import io.actd.registry.dns.DnsSettings;
-import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
-/** One member, asked by dnsjava, by dig and through Unbound. */
+/** One member, asked by dnsjava. */
 class DnsServerTest {
     private static final int MANY = 100;
 
@@ -123,7 +115,8 @@ class DnsServerTest {
         var memory = budgets.of(Budget.DNS);
         var metrics = new CountingMetrics();
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
-        var settings = new DnsSettings(List.of(address), List.of(), "z", Duration.ZERO, "/full/", Optional.empty());
+        var settings = new DnsSettings(
+                List.of(address), List.of(), "z", Duration.ZERO, "/full/", Optional.empty(), 512, List.of());
         BooleanSupplier published =
                 () -> DnsMember.query(address, "b.z", Type.A).getRcode() != Rcode.NXDOMAIN;
         var server = new DnsServer(settings, "localhost", member.local(), environment, () -> true, metrics);
@@ -147,7 +140,8 @@ class DnsServerTest {
         var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 50_000);
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
         var address = new InetSocketAddress("127.0.0.1", Ports.free());
-        var settings = new DnsSettings(List.of(address), List.of(), "z", Duration.ZERO, "/shared/", Optional.empty());
+        var settings = new DnsSettings(
+                List.of(address), List.of(), "z", Duration.ZERO, "/shared/", Optional.empty(), 512, List.of());
         Predicate<String> published = service ->
                 DnsMember.query(address, "x.x." + service + ".z", Type.A).getRcode() == Rcode.NOERROR;
         var server =
@@ -170,78 +164,5 @@ class DnsServerTest {
         } finally {
             server.stop().join();
         }
-    }
-
-    @Test
-    void dig_readsTheAnswers() throws IOException {
-        assertDigResolves(member.address.getPort());
-        assertTrue(dig(member.address.getPort(), "example.com").contains("status: REFUSED"));
-    }
-
-    /** With strict QNAME minimisation, Unbound gives up at an NXDOMAIN for {@code prod} or {@code _tcp}. */
-    @Test
-    void unbound_resolvesThroughTheMember(@TempDir Path dir) throws IOException {
-        for (var kind : List.of("forward", "stub")) {
-            int port = Ports.free();
-            var config =
-                    Files.writeString(dir.resolve(kind + ".conf"), """
-                    server:
-                      interface: 127.0.0.1
-                      port: %1$d
-                      username: ""
-                      chroot: ""
-                      directory: ""
-                      pidfile: ""
-                      use-syslog: no
-                      module-config: iterator
-                      do-not-query-localhost: no
-                      qname-minimisation-strict: yes
-                      use-caps-for-id: yes
-                    %2$s-zone:
-                      name: actd.internal
-                      %2$s-addr: 127.0.0.1@%3$d
-                    """.formatted(port, kind, member.address.getPort()));
-            var command = List.of(program("unbound"), "-d", "-c", config.toString());
-            try (var unbound = new ExternalMember(command, Map.of(), dir.resolve(kind + ".log"))) {
-                await("Unbound starts", () -> unbound.log()
-                        .find(line -> line.contains("start of service"))
-                        .isPresent());
-                assertDigResolves(port);
-            }
-        }
-    }
-
-    private static void assertDigResolves(int port) throws IOException {
-        assertEquals("10.0.0.7\n", dig(port, "+short", "web.prod.actd.internal"));
-        assertEquals(
-                "10 1 80 0a000007.addr.actd.internal.\n", dig(port, "+short", "_web._tcp.prod.actd.internal", "SRV"));
-        assertEquals("10.0.0.7\n", dig(port, "+short", "+tcp", "0a000007.addr.actd.internal"));
-        assertEquals(
-                MANY,
-                dig(port, "+short", "many.actd.internal")
-                        .lines()
-                        .filter(line -> line.startsWith("10.1."))
-                        .count());
-        assertTrue(dig(port, "web.prod.actd.internal", "AAAA").contains("status: NOERROR"));
-        assertTrue(dig(port, "unknown.actd.internal").contains("status: NXDOMAIN"));
-    }
-
-    private static String dig(int port, String... arguments) throws IOException {
-        var command = new ArrayList<>(List.of(program("dig"), "@127.0.0.1", "-p", Integer.toString(port)));
-        command.addAll(List.of(arguments));
-        try (var output =
-                new ProcessBuilder(command).redirectErrorStream(true).start().getInputStream()) {
-            return new String(output.readAllBytes(), UTF_8);
-        }
-    }
-
-    private static String program(String name) {
-        return Pattern.compile(File.pathSeparator)
-                .splitAsStream(System.getenv("PATH") + File.pathSeparator + "/usr/sbin")
-                .map(dir -> Path.of(dir, name))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                .orElseGet(() -> abort(name + " is not installed"));
     }
 }

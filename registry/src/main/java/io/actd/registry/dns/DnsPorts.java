@@ -135,9 +135,11 @@ final class DnsPorts {
                 metrics.dropped();
                 return;
             }
-            var response = responder.respond(ByteBufUtil.getBytes(packet.content()), true);
-            if (response != null)
-                context.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(response), packet.sender()));
+            var sender = packet.sender();
+            responder.respond(
+                    ByteBufUtil.getBytes(packet.content()),
+                    true,
+                    response -> context.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(response), sender)));
         }
 
         @Override
@@ -157,11 +159,11 @@ final class DnsPorts {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
             if (!context.channel().isActive()) return;
             connections.addLast(context.channel());
-            var response = responder.respond(ByteBufUtil.getBytes(query), false);
-            if (response == null) {
+            if (!responder.respond(ByteBufUtil.getBytes(query), false, response -> send(context, response)))
                 context.close();
-                return;
-            }
+        }
+
+        private void send(ChannelHandlerContext context, byte[] response) {
             context.writeAndFlush(Unpooled.wrappedBuffer(response)).addListener(written -> {
                 if (written.isSuccess()) context.executor().execute(context::read);
                 else context.close();

@@ -21,11 +21,15 @@ public final class DnsServer {
     private static final int MAX_CONNECTIONS = 256;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
+    /** CoreDNS waits 2 s for a response. */
+    private static final Duration MAX_LOOKUP_WAIT = Duration.ofMillis(1500);
+
     /** If the first list takes longer, the ports open anyway, and queries get SERVFAIL until it has ended. */
     private static final int LOAD_TIMEOUT_SECONDS = 10;
 
     private final KillSwitch updates;
     private final DnsPorts ports;
+    private final HostResolver hosts;
 
     /**
      * Loads the zone, which blocks, and then opens the ports.
@@ -46,7 +50,9 @@ public final class DnsServer {
         var parser = new RecordParser(origin, settings.ttl().toSeconds());
         var parsers = parsers(settings, parser);
         var updater = new ZoneUpdater(parsers, () -> new Zone(origin, parser.apex(nameServer)), environment, metrics);
-        var responder = new Responder(origin, () -> serving.getAsBoolean() ? updater.zone() : null, metrics);
+        this.hosts = new HostResolver(settings.recursors(), MAX_LOOKUP_WAIT, environment.clock());
+        var responder = new Responder(
+                origin, settings.maxUdpBytes(), hosts, () -> serving.getAsBoolean() ? updater.zone() : null, metrics);
         var loaded = new CompletableFuture<Boolean>();
         this.ports = new DnsPorts(responder, metrics, MAX_CONNECTIONS, IDLE_TIMEOUT);
         this.updates = new ListWatch(client, List.copyOf(parsers.keySet()), false, updater::hasRoomForSkippedKeys)
@@ -80,6 +86,7 @@ public final class DnsServer {
     /** Completes when the ports are closed. Idempotent. */
     public CompletableFuture<Void> stop() {
         updates.shutdown();
+        hosts.close();
         return ports.close();
     }
 }

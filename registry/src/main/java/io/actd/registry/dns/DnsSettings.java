@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param ttl whole seconds
  * @param servicePrefix the key prefix of instances
  * @param coreDnsPrefix the key prefix of records in CoreDNS's format, with a final slash; empty if none are served
+ * @param maxUdpBytes the largest UDP response for a client that offers as much, at least 512
+ * @param recursors the resolvers for host names outside the zone; if there are none, such names are not resolved
  */
 public record DnsSettings(
         List<InetSocketAddress> udp,
@@ -21,4 +23,6 @@ public record DnsSettings(
         String domain,
         Duration ttl,
         String servicePrefix,
-        Optional<String> coreDnsPrefix) {}
+        Optional<String> coreDnsPrefix,
+        int maxUdpBytes,
+        List<InetSocketAddress> recursors) {}

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.DNSOutput;
+import org.xbill.DNS.MXRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.SRVRecord;
@@ -36,7 +37,8 @@ final class RecordParser {
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 
-    private static final Set<String> FIELDS = Set.of("addr", "host", "port", "priority", "weight", "ttl", "text");
+    private static final Set<String> FIELDS =
+            Set.of("addr", "host", "port", "priority", "weight", "ttl", "text", "mail", "targetstrip");
 
     /** The last label is not a number, so that a mistyped IP address is no host name. */
     private static final Pattern HOST_NAME = Pattern.compile("([\\w-]{1,63}\\.){0,126}(?!\\d+\\.?$)[\\w-]{1,63}\\.?");
@@ -56,11 +58,16 @@ final class RecordParser {
 
     private final Name origin;
     private final Name addresses;
+
+    /** CoreDNS keeps the addresses of the origin below this name. */
+    private final Name apexAddresses;
+
     private final long ttlSeconds;
 
     RecordParser(Name origin, long ttlSeconds) {
         this.origin = origin;
         this.addresses = name("addr", origin);
+        this.apexAddresses = name("apex.dns", origin);
         this.ttlSeconds = ttlSeconds;
     }
 
@@ -98,7 +105,8 @@ final class RecordParser {
 
     /**
      * Reads {@code internal/actd/web/a} with a value of CoreDNS's etcd plugin, such as
-     * {@code {"host":"10.0.0.7","port":80}}. The records also belong to each name between that name and the origin.
+     * {@code {"host":"10.0.0.7","port":80}}. The records belong to that name, also without its first
+     * {@code targetstrip} labels, which external-dns chooses at random. The other names up to the origin inherit them.
      * Returns nothing for another zone.
      *
      * @param leased limits the TTL to the default, so that caches do not keep the record long after its lease
@@ -113,21 +121,33 @@ final class RecordParser {
         var host = hostText.isEmpty() ? null : host(hostText, ttl);
         int port = number(fields, "port", 0, MAX_UINT16);
         var text = fields.getOrDefault("text", "");
+        boolean mail = Boolean.parseBoolean(fields.get("mail"));
 
         var records = new ArrayList<Rdata>(2);
-        if (host != null) records.add(host.record());
+        // A resolver that had cached an alias would look for the MX record at its target.
+        if (host != null && !(mail && host.record().type() == Type.CNAME)) records.add(host.record());
+        if (host != null && mail) records.add(mx(host, fields));
         if (host != null && port != 0) records.add(srv(host, port, fields));
         if (!text.isEmpty()) records.add(txt(text, ttl));
         if (records.isEmpty()) throw new IllegalArgumentException("the value has neither host nor text");
 
         var owners = new ArrayList<>(List.of(new Owner(name, records)));
-        for (int skip = 1; skip < name.labels() - origin.labels(); skip++) {
-            owners.add(new Owner(new Name(name, skip), records));
+        int strip = number(fields, "targetstrip", 0, MAX_UINT16);
+        var inherited = records.stream().map(Rdata::asInherited).toList();
+        var withoutAlias =
+                inherited.stream().filter(record -> record.type() != Type.CNAME).toList();
+        for (int skip = 1; skip <= name.labels() - origin.labels(); skip++) {
+            var ancestor = new Name(name, skip);
+            boolean apex = ancestor.equals(origin);
+            boolean own = skip == strip || (apex && name.subdomain(apexAddresses));
+            // An alias would hide the SOA and NS records from resolvers, or point to itself.
+            boolean takesAlias = !apex && host != null && !host.name().equals(ancestor);
+            owners.add(new Owner(ancestor, own ? records : takesAlias ? inherited : withoutAlias));
         }
         return withTarget(owners, host);
     }
 
-    /** The target of an SRV or NS record is a name, so an IP address needs one that resolves. */
+    /** The target of an SRV, MX or NS record is a name, so an IP address needs one that resolves. */
     private static List<Owner> withTarget(List<Owner> owners, @Nullable Host host) {
         var all = new ArrayList<>(owners);
         if (host != null && host.record().type() != Type.CNAME) all.add(new Owner(host.name(), List.of(host.record())));
@@ -161,6 +181,12 @@ final class RecordParser {
         return rdata(Type.SRV, host.record().ttlSeconds(), srv.rdataToWireCanonical());
     }
 
+    private static Rdata mx(Host host, Map<String, String> fields) {
+        int preference = number(fields, "priority", DEFAULT_PRIORITY, MAX_UINT16);
+        var mx = new MXRecord(Name.root, DClass.IN, 0, preference, host.name());
+        return rdata(Type.MX, host.record().ttlSeconds(), mx.rdataToWireCanonical());
+    }
+
     private static Rdata txt(String text, long ttl) {
         var bytes = ByteString.copyFromUtf8(text);
         if (bytes.size() > MAX_TEXT_BYTES)
@@ -174,7 +200,7 @@ final class RecordParser {
     }
 
     private static Rdata rdata(int type, long ttl, byte[] data) {
-        return new Rdata(type, ttl, ByteString.copyFrom(data));
+        return new Rdata(type, ttl, ByteString.copyFrom(data), false);
     }
 
     private Name serviceName(String path) {
@@ -225,7 +251,8 @@ final class RecordParser {
                 var name = parser.currentName().toLowerCase(Locale.ROOT);
                 var token = parser.nextToken();
                 if (!FIELDS.contains(name) || token == JsonToken.VALUE_NULL) parser.skipChildren();
-                else if (token == JsonToken.VALUE_STRING || token.isNumeric()) fields.put(name, parser.getText());
+                else if (name.equals("mail") ? token.isBoolean() : token == JsonToken.VALUE_STRING || token.isNumeric())
+                    fields.put(name, parser.getText());
                 else throw new IllegalArgumentException(name + " has the wrong type");
             }
             if (parser.nextToken() != null) throw new IllegalArgumentException(NOT_AN_OBJECT);

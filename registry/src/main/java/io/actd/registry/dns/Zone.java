@@ -1,5 +1,6 @@
 package io.actd.registry.dns;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.actd.registry.client.FairShares;
 import java.util.ArrayList;
@@ -7,10 +8,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
 
 /**
  * The records that keys publish, by name. A name exists while a key publishes it or a name below it (RFC 8020), and a
@@ -24,11 +27,38 @@ final class Zone {
     private static final int NODE_BYTES = 450;
 
     private static final Comparator<Rdata> ORDER = Comparator.comparingInt(Rdata::type)
+            .thenComparing(Rdata::inherited)
             .thenComparingLong(Rdata::ttlSeconds)
             .thenComparing(Rdata::data, ByteString.unsignedLexicographicalComparator());
 
-    /** A resource record without its name; {@code data} is in wire format. */
-    record Rdata(int type, long ttlSeconds, ByteString data) {}
+    /**
+     * A resource record without its name.
+     *
+     * @param data in wire format
+     * @param inherited whether it comes from a name below; the name's own records of the same kind, or its alias, hide it
+     */
+    record Rdata(int type, long ttlSeconds, ByteString data, boolean inherited) {
+        Rdata asInherited() {
+            return new Rdata(type, ttlSeconds, data, true);
+        }
+
+        /** The type, or A for all that answers a query for addresses. */
+        private int kind() {
+            return type == Type.AAAA || type == Type.CNAME ? Type.A : type;
+        }
+
+        /** The priority of an SRV or MX record, followed by a hash that is the same in every process. */
+        private long rank() {
+            long priority = type == Type.SRV || type == Type.MX
+                    ? data.asReadOnlyByteBuffer().getChar()
+                    : 0;
+            return (priority << 47)
+                    | (Hashing.farmHashFingerprint64()
+                                    .hashBytes(data.toByteArray())
+                                    .asLong()
+                            >>> 17);
+        }
+    }
 
     /** A name in the zone, with the records that one key contributes to it. There may be none. */
     record Owner(Name name, List<Rdata> records) {}
@@ -36,12 +66,22 @@ final class Zone {
     /** Replaces all that a key publishes. */
     record Change(ByteString tenant, ByteString key, List<Owner> owners) {}
 
-    /** The distinct records of one name and type, with the lowest of their TTLs (RFC 2181 §5.2). */
+    /**
+     * The distinct records of one name and type, with the lowest of their TTLs (RFC 2181 §5.2).
+     *
+     * @param data an answer that must be cut keeps the first ones. The order of two records depends only on them, so all
+     *     members keep the same subset, and a new record displaces only as many as it needs room.
+     */
     record RecordSet(long ttlSeconds, List<ByteString> data) {
         static RecordSet of(List<Rdata> records) {
             return new RecordSet(
                     records.stream().mapToLong(Rdata::ttlSeconds).min().orElseThrow(),
-                    records.stream().map(Rdata::data).distinct().toList());
+                    records.stream()
+                            .map(record -> Map.entry(record.rank(), record.data()))
+                            .sorted(Map.Entry.comparingByKey())
+                            .map(Map.Entry::getValue)
+                            .distinct()
+                            .toList());
         }
     }
 
@@ -72,12 +112,18 @@ final class Zone {
     synchronized @Nullable Map<Integer, RecordSet> find(Name name) {
         var node = nodes.get(name);
         if (node == null) return null;
-        if (node.byType == null) {
-            node.byType = Map.copyOf(node.records.keySet().stream()
-                    .collect(Collectors.groupingBy(
-                            Rdata::type, Collectors.collectingAndThen(Collectors.toList(), RecordSet::of))));
-        }
+        if (node.byType == null) node.byType = recordSets(node.records.keySet());
         return node.byType;
+    }
+
+    private static Map<Integer, RecordSet> recordSets(Set<Rdata> records) {
+        var own = records.stream().filter(record -> !record.inherited()).toList();
+        var ownKinds = own.stream().map(Rdata::kind).collect(Collectors.toSet());
+        boolean alias = own.stream().anyMatch(record -> record.type() == Type.CNAME);
+        return Map.copyOf(records.stream()
+                .filter(record -> !record.inherited() || !(alias || ownKinds.contains(record.kind())))
+                .collect(Collectors.groupingBy(
+                        Rdata::type, Collectors.collectingAndThen(Collectors.toList(), RecordSet::of))));
     }
 
     /** Applies the changes in one step. Returns the keys, new or old, that were left out to stay within the limit. */

@@ -6,7 +6,8 @@
  * ListWatch --> ZoneUpdater --> RecordParser --> Zone <-- Responder <-- DnsPorts <-- UDP, TCP
  * </pre>
  *
- * <p>Queries read only the zone, which is in memory.
+ * <p>Queries read the zone, which is in memory, and never the store. {@code HostResolver} adds the addresses of host names
+ * outside the zone.
  */
 @NullMarked
 package io.actd.registry.dns;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.environment.Clock;
 import io.actd.testkit.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -29,7 +30,8 @@ class DnsPortsTest {
 
     private DnsPorts listen(Duration idleTimeout) throws IOException {
         var metrics = new CountingMetrics();
-        var ports = new DnsPorts(new Responder(Name.root, () -> null, metrics), metrics, 2, idleTimeout);
+        var hosts = new HostResolver(List.of(), Duration.ZERO, Clock.system());
+        var ports = new DnsPorts(new Responder(Name.root, 512, hosts, () -> null, metrics), metrics, 2, idleTimeout);
         opened.add(() -> ports.close().join());
         ports.bindTcp(address);
         return ports;

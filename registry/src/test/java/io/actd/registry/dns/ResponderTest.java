@@ -9,15 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.environment.Clock;
 import io.actd.registry.client.Tenants;
 import io.actd.registry.dns.Zone.Change;
 import io.actd.registry.dns.Zone.Owner;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +44,13 @@ class ResponderTest {
 
     private final RecordParser parser = new RecordParser(ORIGIN, 5);
     private final Zone zone = new Zone(ORIGIN, parser.apex("10.9.9.9"));
-    private final Responder responder = new Responder(ORIGIN, () -> zone, new CountingMetrics());
+    private final HostResolver hosts = new HostResolver(List.of(), Duration.ZERO, Clock.system());
+    private final Responder responder = new Responder(ORIGIN, 1232, hosts, () -> zone, new CountingMetrics());
+
+    private byte @Nullable [] respond(byte[] packet, boolean udp) {
+        var response = new CompletableFuture<byte[]>();
+        return responder.respond(packet, udp, response::complete) ? response.join() : null;
+    }
 
     private void publish(String key, List<Owner> owners) {
         zone.apply(List.of(new Change(Tenants.NONE, copyFromUtf8(key), owners)), Long.MAX_VALUE);
@@ -58,7 +68,7 @@ class ResponderTest {
     }
 
     private Message send(Message query, boolean udp) throws IOException {
-        return new Message(Objects.requireNonNull(responder.respond(query.toWire(), udp)));
+        return new Message(Objects.requireNonNull(respond(query.toWire(), udp)));
     }
 
     private Message ask(String name, int type) throws IOException {
@@ -242,6 +252,80 @@ class ResponderTest {
         assertEquals(instances, answers(send(query, false)).size());
     }
 
+    /** HAProxy 2.6 uses a cut answer as it is (haproxy#1160). */
+    @ParameterizedTest
+    @ValueSource(ints = {Type.A, Type.SRV})
+    void cutAnswer_dependsOnlyOnTheInstancesAndChangesByOneWithEach(int type) throws IOException {
+        var otherMember = new ResponderTest();
+        for (int i = 0; i < 100; i++) {
+            register("web", "10.0.0." + i + ":80");
+            otherMember.register("web", "10.0.0." + (99 - i) + ":80");
+        }
+        var subset = answers(ask("web.z.test", type));
+        assertEquals(subset, answers(otherMember.ask("web.z.test", type)));
+
+        for (int i = 0; i < 100; i++) {
+            if (i % 2 == 0) register("web", "10.0.1." + i + ":80");
+            else publish("web/10.0.0." + i + ":80", List.of());
+            var next = answers(ask("web.z.test", type));
+            assertTrue(subset.stream().filter(record -> !next.contains(record)).count() <= 1);
+            subset = next;
+        }
+    }
+
+    @Test
+    void cutAnswer_keepsThePreferredTargets() throws IOException {
+        for (int i = 1; i <= 100; i++)
+            coreDns("test/z/web/" + i, "{'host':'10.0.0.7','port':80,'priority':" + i * 600 + "}", false);
+
+        for (var record : answers(ask("web.z.test", Type.SRV)))
+            assertTrue(Integer.parseInt(record.substring(0, record.indexOf(' '))) <= 12 * 600, record);
+    }
+
+    /** The keys of external-dns's provider for CoreDNS (coredns#4314, #2941, #4048). */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            z.test           | A     | [10.0.0.1]
+            z.test           | AAAA  | []
+            z.test           | TXT   | [owner]
+            z.test           | MX    | [5 mx.example.org.]
+            shop.z.test      | A     | [lb.example.org.]
+            shop.z.test      | CNAME | [lb.example.org.]
+            shop.z.test      | TXT   | [lb.example.org.]
+            api.shop.z.test  | A     | [10.0.0.2]
+            api.shop.z.test  | TXT   | [api]
+            post.z.test      | MX    | [10 mx2.example.org.]
+            post.z.test      | CNAME | []
+            empty.z.test     | A     | []
+            """)
+    void keysOfExternalDns_leaveEachNameItsOwnRecords(String name, String type, String expected) throws IOException {
+        coreDns("test/z/1a", "{'host':'10.0.0.1','text':'owner','targetstrip':1}", false);
+        coreDns("test/z/1b", "{'host':'mx.example.org','mail':true,'priority':5,'targetstrip':1}", false);
+        coreDns("test/z/shop/2a/2b", "{'host':'lb.example.org','mail':false,'targetstrip':2}", false);
+        coreDns("test/z/shop/api/3a", "{'host':'10.0.0.2','text':'api','targetstrip':1}", false);
+        coreDns("test/z/shop/api/v6/4a", "{'host':'2001:db8::1','targetstrip':99}", false);
+        coreDns("test/z/post/5a", "{'host':'mx2.example.org','mail':true,'targetstrip':1}", false);
+        coreDns("test/z/empty/www/6a", "{'host':'empty.z.test','targetstrip':1}", false);
+
+        var response = ask(name, Type.value(type));
+
+        assertEquals(Rcode.NOERROR, response.getRcode());
+        assertEquals(expected, answers(response).toString());
+    }
+
+    @Test
+    void apex_inheritsAddressesWhileItHasNoneButNeverAnAlias() throws IOException {
+        coreDns("test/z/shop", "{'host':'lb.example.org'}", false);
+        assertEquals(List.of(), answers(ask("z.test", Type.A)));
+
+        coreDns("test/z/x1", "{'host':'10.0.0.1'}", false);
+        coreDns("test/z/dns/apex/x1", "{'host':'10.0.0.2'}", false);
+        assertEquals(List.of("10.0.0.2"), answers(ask("z.test", Type.A)));
+
+        publish("test/z/dns/apex/x1", List.of());
+        assertEquals(List.of("10.0.0.1"), answers(ask("z.test", Type.A)));
+    }
+
     @Test
     void tcpAnswerAboveTheMaximum_isCutWithTc() throws IOException {
         for (int i = 0; i < 1700; i++) register("web", "10.0.0.7:" + (1 + i));
@@ -286,7 +370,7 @@ class ResponderTest {
         var twoQuestions = question("z.test", Type.A);
         twoQuestions.addRecord(twoQuestions.getQuestion(), Section.QUESTION);
         var twoOpts = withEdns(withEdns(question("z.test", Type.A), 512, 0), 512, 0);
-        var cut = responder.respond(Arrays.copyOf(question("z.test", Type.A).toWire(), 15), true);
+        var cut = respond(Arrays.copyOf(question("z.test", Type.A).toWire(), 15), true);
 
         assertEquals(Rcode.NOTIMP, send(update, true).getRcode());
         assertEquals(
@@ -299,8 +383,8 @@ class ResponderTest {
 
     @Test
     void responseOrFragmentOfAHeader_getsNoResponse() throws IOException {
-        assertNull(responder.respond(ask("z.test", Type.SOA).toWire(), true));
-        assertNull(responder.respond(new byte[11], true));
+        assertNull(respond(ask("z.test", Type.SOA).toWire(), true));
+        assertNull(respond(new byte[11], true));
     }
 
     @Test
@@ -313,7 +397,7 @@ class ResponderTest {
             var packet = Arrays.copyOf(valid, valid.length + random.nextInt(-2, 3));
             for (int n = random.nextInt(3); n >= 0; n--)
                 packet[random.nextInt(packet.length)] = (byte) random.nextInt();
-            var response = responder.respond(packet, true);
+            var response = respond(packet, true);
 
             if (response != null) assertFalse(new Message(response).getHeader().getFlag(Flags.RA));
         }
