@@ -27,6 +27,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -242,6 +244,32 @@ class StreamCallsTest {
                 .setCountOnly(true)
                 .build();
         assertEquals(700, merged(counted).getCount());
+    }
+
+    /** etcd 3.7.1 gives these orders and errors, but sorts only within a chunk (findings/etcd-range-stream-sorts-each-chunk.sh). */
+    @Test
+    void rangeStreamWithASortTarget_sortsAcrossChunksUnlessItHasAnOrder() throws Exception { // spec RS-2, RS-9
+        for (var put : List.of("c9", "a9", "d2", "b1", "a9", "c4", "a3"))
+            calls.put("sorted/" + put.charAt(0), put.substring(1).repeat(70_000));
+        var orders = Map.of("VERSION", "bdca", "CREATE", "cadb", "MOD", "dbca", "VALUE", "bdac");
+        for (var expected : orders.entrySet()) {
+            var request = RangeRequest.newBuilder()
+                    .setKey(bytes("sorted/"))
+                    .setRangeEnd(bytes("sorted0"))
+                    .setSortTarget(RangeRequest.SortTarget.valueOf(expected.getKey()));
+            var keys = new StringBuilder();
+            for (var kv : merged(request.build()).getKvsList())
+                keys.append(kv.getKey().toStringUtf8().substring("sorted/".length()));
+            assertEquals(expected.getValue(), keys.toString());
+            assertEquals(calls.range(request.setLimit(3).build()), merged(request.build()));
+            assertEquals(
+                    "UNIMPLEMENTED RangeStream does not support revision filters",
+                    rangeStream(request.setMaxCreateRevision(1).build()).status());
+            for (var order : List.of(RangeRequest.SortOrder.ASCEND, RangeRequest.SortOrder.DESCEND))
+                assertEquals(
+                        "UNIMPLEMENTED RangeStream does not support custom sort orders",
+                        rangeStream(request.setSortOrder(order).build()).status());
+        }
     }
 
     private static ReceivedResponses<RangeRequest, RangeStreamResponse> rangeStream(RangeRequest request) {

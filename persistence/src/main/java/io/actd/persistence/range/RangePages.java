@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,11 @@ public final class RangePages implements AutoCloseable {
     /** Header and count belong to the last chunk, but are those of the first page (spec H-2, RS-3). */
     private @Nullable RangeResponse first;
 
+    /** Holds the whole result if that is not in key order. */
+    private @Nullable RangeScan sorted;
+
+    private long sortedBytes;
+
     private boolean finished;
     /** The array of a page that was sent. */
     private final AtomicReference<byte @Nullable []> spare = new AtomicReference<>();
@@ -47,7 +53,7 @@ public final class RangePages implements AutoCloseable {
      * Reads nothing yet.
      *
      * @param stores supplies the current store, which an installed snapshot may replace between two chunks
-     * @param request a valid request without filters (spec RS-2); chunks are in key order, whatever its sort target
+     * @param request a valid request without filters (spec RS-2) that is not in descending order
      * @param maxChunkBytes a chunk ends with the key-value that exceeds this, or sooner (spec RS-6)
      */
     public RangePages(
@@ -58,18 +64,28 @@ public final class RangePages implements AutoCloseable {
             long maxChunkBytes) {
         this.stores = stores;
         this.headers = headers;
-        this.rest = request.toBuilder().clearSortOrder().clearSortTarget();
+        this.rest = request.toBuilder();
         this.memory = memory;
         this.chunkBytes = Math.min(Math.min(maxChunkBytes, CHUNK_BYTES), memory.limitBytes() / CHUNKS_PER_SHARE);
     }
 
+    /** Returns whether {@link #reserve} has to read and sort the range (spec RS-9). */
+    public static boolean needsSorting(RangeRequest request) {
+        return !RangeScan.isByKey(request) && !request.getCountOnly();
+    }
+
     /**
-     * Reserves the memory for the largest chunk, so that the stream does not run out of it halfway. Takes a pass over the index.
+     * Reserves the memory for the largest chunk, so that the stream does not run out of it halfway. Takes a pass over the index, or
+     * over the key-values if they {@link #needsSorting need sorting}.
      *
-     * @throws RequestException if there is not enough; the call may be repeated
+     * @throws RequestException as {@link #next} does; if there is not enough memory, the call may be repeated
      */
     public void reserve() {
         if (rest.getCountOnly()) return;
+        if (needsSorting(rest.build())) {
+            sorted = withStore(this::sort);
+            return;
+        }
         var store = stores.get();
         var cost = store.readCost(
                 KeyRange.of(rest.getKey(), rest.getRangeEnd()), revisionIn(store), rest.getLimit(), Long.MAX_VALUE);
@@ -78,7 +94,7 @@ public final class RangePages implements AutoCloseable {
     }
 
     private void reserveChunks(long bytesEach) {
-        EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryGrowTo(RETAINED_CHUNKS * bytesEach));
+        EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryGrowTo(sortedBytes + RETAINED_CHUNKS * bytesEach));
     }
 
     private ReadRevision revisionIn(MvccStore store) {
@@ -86,22 +102,56 @@ public final class RangePages implements AutoCloseable {
     }
 
     /**
-     * Returns the next chunk, or null at the end. Blocking I/O.
+     * Returns the next chunk, or null at the end. Call {@link #reserve} first. Blocking I/O.
      *
      * @throws RequestException if the revision is not available, there is no memory for the chunk, or the store is closed
      */
     public @Nullable Page next() {
         if (finished) return null;
+        var scan = sorted;
+        return scan == null ? withStore(this::read) : nextSorted(scan);
+    }
+
+    private <T> T withStore(Function<MvccStore, T> read) {
         while (true) {
             var store = stores.get();
             try {
-                return read(store);
+                return read.apply(store);
             } catch (ReadCompactedException e) {
                 // The next attempt reads at a newer revision, or reports the compaction.
             } catch (BackendClosedException e) {
                 if (store == stores.get()) throw new RequestException(EtcdError.STOPPED);
             }
         }
+    }
+
+    private RangeScan sort(MvccStore store) {
+        sortedBytes = 0;
+        var deferred = DeferredResponse.ofRange(store, rest.build(), headers);
+        var scan = scan(store, deferred);
+        var size = scan.measure();
+        long largestChunkBytes = Math.min(size.fieldBytes(), chunkBytes + size.maxRecordBytes());
+        reserveChunks(largestChunkBytes);
+        memory.tryResize(sortedBytes + RETAINED_CHUNKS * largestChunkBytes); // a sort with a limit has held more
+        first = scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
+                .build();
+        scan.rewind(size);
+        return scan;
+    }
+
+    private RangeScan scan(MvccStore store, DeferredResponse deferred) {
+        var read = Objects.requireNonNull(deferred.reads().getFirst());
+        return new RangeScan(store.optimisticRead(read.revision().complete()), read, moreBytes -> {
+            sortedBytes += moreBytes;
+            reserveChunks(0);
+        });
+    }
+
+    private Page nextSorted(RangeScan scan) {
+        var keyValues = scan.nextEncoded(RangeResponse.KVS_FIELD_NUMBER, Math.max(1, chunkBytes));
+        finished = !scan.hasUnsent();
+        return new Page(
+                finished ? Encoding.concat(List.of(keyValues, Encoding.of(Objects.requireNonNull(first)))) : keyValues);
     }
 
     /** Changes nothing if it throws. */
@@ -113,8 +163,7 @@ public final class RangePages implements AutoCloseable {
                         .keyValues());
         var deferred =
                 DeferredResponse.ofRange(store, rest.clone().setLimit(limit).build(), headers);
-        var read = Objects.requireNonNull(deferred.reads().getFirst());
-        var scan = new RangeScan(store.optimisticRead(read.revision().complete()), read, bytes -> {});
+        var scan = scan(store, deferred);
         var keyValues = scan.encodeAll(RangeResponse.KVS_FIELD_NUMBER);
         var summary = scan.summarize(((RangeResponse) deferred.skeleton()).toBuilder())
                 .build();
@@ -174,6 +223,8 @@ public final class RangePages implements AutoCloseable {
 
     @Override
     public void close() {
+        finished = true;
+        sorted = null;
         spare.set(null);
         memory.close();
     }

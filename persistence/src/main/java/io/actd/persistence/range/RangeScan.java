@@ -184,7 +184,7 @@ public final class RangeScan {
                 .sum();
     }
 
-    private static boolean isByKey(RangeRequest request) {
+    static boolean isByKey(RangeRequest request) {
         return request.getSortTarget() == SortTarget.KEY
                 || request.getRangeEnd().isEmpty();
     }

@@ -93,6 +93,7 @@ class ResponseReaderTest {
                                 .build());
 
                 plain.setLimit(request.getLimit())
+                        .setSortTarget(request.getSortTarget())
                         .setKeysOnly(request.getKeysOnly())
                         .setCountOnly(request.getCountOnly());
                 var expected = machine.range(plain);
@@ -103,6 +104,7 @@ class ResponseReaderTest {
                         plain.build(),
                         MemoryBudgets.unlimited().reserve(),
                         commands.below(2000))) {
+                    pages.reserve();
                     for (var chunk = pages.next(); chunk != null; chunk = pages.next()) {
                         merged.mergeFrom(
                                 commands.below(2) == 0

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Sends a range in pages, which are read from the store as fast as the client consumes them (spec RS-1 to RS-6). */
+/** Sends a range in pages, which are read from the store as fast as the client consumes them (spec RS-1 to RS-9). */
 public record RangeStream(RangeRequest request) implements StreamOperation, DelegatingOperation {
 
     @Override
@@ -64,11 +64,11 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
             pages.reserve();
             return new PullSource.Cursor<>(pages::next, () -> call.releaseWhenSent(pages::close));
         };
-        var reads = call.executor(Work.CHUNK);
+        var opening = RangePages.needsSorting(request) ? Work.PAGE : Work.CHUNK;
         return PullSource.of(
-                        () -> CompletableFuture.supplyAsync(() -> memory.run(Work.CHUNK, open), reads)
+                        () -> CompletableFuture.supplyAsync(() -> memory.run(opening, open), call.executor(opening))
                                 .thenCompose(opened -> opened),
-                        reads)
+                        call.executor(Work.CHUNK))
                 .map(PageBody::new);
     }
 }
