@@ -93,6 +93,33 @@ class TlsIT {
         assertNotEquals(0, etcdctl(port, "stranger").exitCode());
     }
 
+    /** etcdctl 3.7.1 and curl, which etcd 3.7.1 accepts (findings/netty-boringssl-asks-for-fewer-client-keys.sh). */
+    @Test
+    void clientCertificateWithEd25519Key_isServedOverGrpcAndJson() {
+        var config = servers.configure(ServerUnderTest.underTest());
+        int port = Ports.free(1)[0];
+        for (var flag : cluster.files("")) config = config.with(flag);
+        servers.launch(config.with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
+                .awaitReady();
+        cluster.ca().issue("bob", "bob", Duration.ofDays(1), TestCa.keys("Ed25519", 0), true);
+        assertEquals("OK\n", etcdctl(port, "bob").out());
+        var range = ExternalCommand.run(
+                List.of(
+                        "curl",
+                        "-sS",
+                        "--cacert",
+                        directory + "/ca.crt",
+                        "--cert",
+                        directory + "/bob.crt",
+                        "--key",
+                        directory + "/bob.key",
+                        "-d{\"key\":\"YQ==\"}",
+                        SecureCluster.url(port) + "/v3/kv/range"),
+                Map.of(),
+                "");
+        assertTrue(range.out().contains("\"value\":\"Yg==\""), range.all());
+    }
+
     private ExternalCommand.Result etcdctl(int port, String certificate) {
         return ExternalCommand.run(
                 List.of(

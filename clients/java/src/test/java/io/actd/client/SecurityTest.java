@@ -58,7 +58,7 @@ class SecurityTest {
     void tlsMistake_isExplained(ServerUnderTest target) throws Exception {
         var ca = new TestCa(dir, "ca.crt");
         ca.issue("server", "server", "127.0.0.1");
-        ca.issue("client", "client");
+        ca.issue("client", "client", Duration.ofDays(1), TestCa.keys("Ed25519", 0), true);
         var tls = Tls.trusting(dir.resolve("ca.crt"));
         var identity = tls.withIdentity(dir.resolve("client.crt"), dir.resolve("client.key"));
         int port = Ports.free();

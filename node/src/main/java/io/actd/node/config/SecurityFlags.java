@@ -6,6 +6,7 @@ import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -71,6 +72,8 @@ record SecurityFlags(FlagValues settings) {
                 .filter(version -> version.compareTo(min) >= 0 && (max.isEmpty() || version.compareTo(max) <= 0))
                 .map(version -> version.replace("TLS", "TLSv"))
                 .toList();
-        return new TlsSettings.Protocol(versions, suites);
+        var provider =
+                TlsSettings.Provider.valueOf(settings.text("tls-provider").toUpperCase(Locale.ROOT));
+        return new TlsSettings.Protocol(versions, suites, provider);
     }
 }

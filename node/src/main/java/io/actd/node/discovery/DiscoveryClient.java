@@ -2,6 +2,8 @@ package io.actd.node.discovery;
 
 import com.google.protobuf.ByteString;
 import io.actd.node.config.DiscoveryFlags;
+import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -16,6 +18,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
@@ -53,13 +58,24 @@ final class DiscoveryClient implements AutoCloseable {
                 .keepAliveTime(flags.timeouts().keepaliveTime().toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(flags.timeouts().keepaliveTimeout().toNanos(), TimeUnit.NANOSECONDS);
         if (plain) return builder.usePlaintext().build();
-        var tls = GrpcSslContexts.forClient();
-        if (flags.tls().skipVerify()) tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        else if (flags.tls().caFile().isPresent())
-            tls.trustManager(flags.tls().caFile().get());
-        if (flags.tls().certificate().isPresent() && flags.tls().key().isPresent())
-            tls.keyManager(flags.tls().certificate().get(), flags.tls().key().get());
-        return builder.sslContext(tls.build()).build();
+        return builder.sslContext(sslContext(flags.tls())).build();
+    }
+
+    /** Uses the JDK's TLS, because BoringSSL supports fewer types of keys. */
+    private static SslContext sslContext(DiscoveryFlags.Tls tls) throws IOException {
+        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+        try {
+            if (tls.skipVerify()) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            else if (tls.caFile().isPresent())
+                builder.trustManager(Pem.certificates(tls.caFile().get().toPath()));
+            if (tls.certificate().isPresent() && tls.key().isPresent())
+                builder.keyManager(
+                        Pem.privateKey(tls.key().get().toPath()),
+                        Pem.certificates(tls.certificate().get().toPath()));
+        } catch (TlsException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return builder.build();
     }
 
     /** Returns the key-values under the prefix, in order of creation. */

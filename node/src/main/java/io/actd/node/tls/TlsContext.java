@@ -141,7 +141,7 @@ public final class TlsContext {
             @Nullable KeyMaterial keys, List<X509Certificate> trustedCa, TrustManager trust, SSLContext jdk) {
         var protocol = settings.protocol();
         var clientAuth = requiresClientCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
-        if (keys != null && isSupportedByOpenSsl(keys, trustedCa)) {
+        if (keys != null && prefersOpenSsl() && isSupportedByOpenSsl(keys, trustedCa)) {
             try {
                 return SslContextBuilder.forServer(keys.key(), keys.chain())
                         .keyStoreType(KeyMaterial.KEY_STORE_TYPE)
@@ -168,6 +168,18 @@ public final class TlsContext {
                 clientAuth,
                 parameters.getProtocols(),
                 false);
+    }
+
+    /**
+     * Netty cannot make BoringSSL ask for every type of client key, and a client reveals its key only after the provider is chosen
+     * (findings/netty-boringssl-asks-for-fewer-client-keys.sh).
+     */
+    private boolean prefersOpenSsl() {
+        return switch (settings.protocol().provider()) {
+            case AUTO -> !requiresClientCertificates();
+            case BORINGSSL -> true;
+            case JDK -> false;
+        };
     }
 
     /**

@@ -41,8 +41,18 @@ public record TlsSettings(
      *
      * @param versions Java names, e.g. {@code TLSv1.3}
      * @param cipherSuites Java names of TLS 1.2 suites; empty for the defaults
+     * @param provider applies to client ports; peers always use the JDK
      */
-    public record Protocol(List<String> versions, List<String> cipherSuites) {}
+    public record Protocol(List<String> versions, List<String> cipherSuites, Provider provider) {}
+
+    /** The implementation of TLS. The JDK's is used wherever BoringSSL lacks the platform, a configured key or a cipher suite. */
+    public enum Provider {
+        /** BoringSSL, unless client certificates are required. */
+        AUTO,
+        /** Faster, but rejects client certificates with Ed25519 keys, and with P-521 keys in TLS 1.3. */
+        BORINGSSL,
+        JDK
+    }
 
     /** Returns a copy with this certificate. */
     public TlsSettings with(KeyFiles own) {

@@ -134,7 +134,7 @@ class ConfigValidatorTest {
         var usable = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
         var config = config("--cipher-suites=TLS_RSA_WITH_3DES_EDE_CBC_SHA," + usable + ",TLS_AES_128_GCM_SHA256");
         assertEquals(
-                new TlsSettings.Protocol(List.of("TLSv1.2", "TLSv1.3"), List.of(usable)),
+                new TlsSettings.Protocol(List.of("TLSv1.2", "TLSv1.3"), List.of(usable), TlsSettings.Provider.AUTO),
                 config.security().clients().protocol());
     }
 

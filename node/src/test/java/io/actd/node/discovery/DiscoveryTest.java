@@ -12,6 +12,7 @@ import io.etcd.jetcd.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -127,8 +128,8 @@ class DiscoveryTest {
 
     @Test
     @Tag("slow")
-    void discoveryClusterWithTlsAndAuth_isReached() throws Exception {
-        new TestCa(dir, "ca.crt").issue("own", "own", "127.0.0.1");
+    void discoveryClusterWithEd25519KeysAndAuth_isReached() throws Exception {
+        new TestCa(dir, "ca.crt").issue("own", "own", Duration.ofDays(1), TestCa.keys("Ed25519", 0), true, "127.0.0.1");
         var own = flags("secure");
         own.putAll(Map.of(
                 "listen-client-urls",

@@ -28,12 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Spec OP-110 to OP-117. */
 class TlsContextTest {
-    private static final TlsSettings.Protocol ANY = new TlsSettings.Protocol(List.of("TLSv1.2", "TLSv1.3"), List.of());
+    /** With this, client ports test BoringSSL, and peer ports the JDK. */
+    private static final TlsSettings.Protocol ANY =
+            new TlsSettings.Protocol(List.of("TLSv1.2", "TLSv1.3"), List.of(), TlsSettings.Provider.BORINGSSL);
 
     @TempDir
     Path directory;
@@ -194,6 +197,33 @@ class TlsContextTest {
         }
     }
 
+    /** etcd 3.7.1 accepts these keys; netty-tcnative 2.0.86 does not (findings/netty-boringssl-asks-for-fewer-client-keys.sh). */
+    @ParameterizedTest
+    @CsvSource({"Ed25519,0,TLSv1.2", "Ed25519,0,TLSv1.3", "EC,521,TLSv1.2", "EC,521,TLSv1.3"})
+    void clientKeyOfAnotherTypeThanItsCa_isAcceptedByDefault(String algorithm, int bits, String version)
+            throws Exception {
+        ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true);
+        var member = open(settings("server").trust(), version, TlsSettings.Provider.AUTO);
+        for (var engine : List.of(clientPort(member), member.server())) {
+            handshake(TlsContext.open(settings("kind")).client("127.0.0.1", 1), engine);
+            assertEquals("CN=kind", engine.getSession().getPeerPrincipal().getName());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AUTO,true", "BORINGSSL,true", "JDK,false"})
+    void noClientCertificates_usesOpenSslUnlessTheJdkIsChosen(TlsSettings.Provider provider, boolean openSsl)
+            throws Exception {
+        var anybody = new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of());
+        assertEquals(openSsl, open(anybody, "TLSv1.3", provider).clientPort() instanceof OpenSslContext);
+    }
+
+    private TlsContext open(TlsSettings.Trust trust, String version, TlsSettings.Provider provider)
+            throws TlsException {
+        var protocol = new TlsSettings.Protocol(List.of(version), List.of(), provider);
+        return TlsContext.open(new TlsSettings(files("server"), Optional.empty(), trust, false, protocol));
+    }
+
     /** The first value is the size of the key: BoringSSL serves the client port for 256 bits, the JDK for 521. */
     @ParameterizedTest
     @CsvSource({
@@ -290,11 +320,12 @@ class TlsContextTest {
         assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server));
     }
 
-    @Test
-    void configuredVersionAndSuite_areNegotiated() throws Exception { // spec LM-3
+    @ParameterizedTest
+    @EnumSource
+    void configuredVersionAndSuite_areNegotiated(TlsSettings.Provider provider) throws Exception { // spec LM-3
         var all = settings("server");
         var suite = CipherSuites.find("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305").orElseThrow();
-        var protocol = new TlsSettings.Protocol(List.of("TLSv1.2"), List.of(suite));
+        var protocol = new TlsSettings.Protocol(List.of("TLSv1.2"), List.of(suite), provider);
         var server = TlsContext.open(new TlsSettings(
                 all.certificate(),
                 all.outgoing(),
