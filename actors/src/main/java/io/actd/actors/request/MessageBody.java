@@ -52,11 +52,22 @@ final class MessageBody implements ResponseBody {
         return lastOfBatch;
     }
 
-    /** Copies, because a view that waits in the connection would keep all bytes alive after their memory was freed. */
     @Override
     public Source<ByteString, NotUsed> chunks(ResponseFormat format) {
         var bytes = format.message(message);
-        if (sizeBytes() <= CHUNK_BYTES) return Source.single(bytes);
+        return sizeBytes() <= CHUNK_BYTES ? Source.single(bytes) : split(bytes);
+    }
+
+    @Override
+    public Source<MessagePart, NotUsed> parts(ResponseFormat format) {
+        var bytes = format.message(message);
+        return sizeBytes() <= CHUNK_BYTES
+                ? Source.single(MessagePart.whole(bytes))
+                : MessagePart.of(split(bytes), bytes.length());
+    }
+
+    /** Copies, because a view that waits in the connection would keep all bytes alive after their memory was freed. */
+    private static Source<ByteString, NotUsed> split(ByteString bytes) {
         return Source.unfold(
                 bytes,
                 rest -> rest.isEmpty()

@@ -46,8 +46,15 @@ public interface ResponseBody {
     /** Returns whether only {@link #chunks} can send the response in bounded memory. */
     boolean isStreamed();
 
-    /** Returns the encoding in chunks, which are produced as fast as they are consumed. Use it once. */
+    /** Returns the encoding in chunks, which are produced as fast as they are consumed. For a unary call, use it once. */
     Source<ByteString, NotUsed> chunks(ResponseFormat format);
+
+    /** Returns the {@link #chunks} of a stream's response with their total length. To measure that, a streamed one is read twice. */
+    default Source<MessagePart, NotUsed> parts(ResponseFormat format) {
+        return chunks(format)
+                .fold(0L, (bytes, chunk) -> bytes + chunk.length())
+                .flatMapConcat(bytes -> MessagePart.of(chunks(format), bytes));
+    }
 
     /** Returns the protobuf encoding of a response that is not streamed. Once that is written, the body must not be used. */
     default Encoding encoding() {

@@ -66,4 +66,11 @@ public record RpcMethod<Q extends Message>(
                 ? responses.flatMapConcat(response -> response.chunks(format))
                 : responses.map(response -> format.message(response.message()));
     }
+
+    /** Like {@link #encode}, but tells where each message begins and how long it is. */
+    public Source<MessagePart, NotUsed> encodeParts(Source<ResponseBody, NotUsed> responses, ResponseFormat format) {
+        return hasLargeMessages()
+                ? responses.flatMapConcat(response -> response.parts(format))
+                : responses.map(response -> MessagePart.whole(format.message(response.message())));
+    }
 }

@@ -2,6 +2,7 @@ package io.actd.grpc.call;
 
 import io.actd.actors.request.Caller;
 import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.MessagePart;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.ResponseSink;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -19,7 +20,6 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /** Ties calls and their responses to an HTTP exchange. A server other than actd's does not know these attributes. */
 public final class Exchanges {
@@ -44,6 +44,12 @@ public final class Exchanges {
         Source<HttpEntity.ChunkStreamPart, ?> writeTo(ResponseSink sink);
     }
 
+    /** The response attribute that an HTTP/1.1 connection uses in place of a chunked entity, to send one chunk for each message. */
+    public static final AttributeKey<Messages> MESSAGES = AttributeKey.create("messages", Messages.class);
+
+    /** The bytes of an entity, with the boundaries of its messages. */
+    public record Messages(Source<MessagePart, NotUsed> parts) {}
+
     private Exchanges() {}
 
     /** Hands the memory of a body over to the response that carries it. */
@@ -58,9 +64,9 @@ public final class Exchanges {
      * Starts a stream, and returns its first element, if there is one, and the rest. The HTTP status is known only then. If the
      * client disconnects before, the stream is cancelled here; afterwards the connection cancels it.
      */
-    public static CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
-            Source<ByteString, NotUsed> bytes, HttpRequest request, Materializer materializer) {
-        var running = bytes.viaMat(KillSwitches.single(), Keep.right())
+    public static <T> CompletionStage<Pair<List<T>, Source<T, NotUsed>>> begin(
+            Source<T, NotUsed> elements, HttpRequest request, Materializer materializer) {
+        var running = elements.viaMat(KillSwitches.single(), Keep.right())
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
                 .run(materializer);

@@ -1,6 +1,7 @@
 package io.actd.grpc.gateway;
 
 import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.MessagePart;
 import io.actd.grpc.call.Exchanges;
 import java.util.List;
 import org.apache.pekko.NotUsed;
@@ -57,6 +58,10 @@ final class JsonResponses {
 
     static HttpResponse ok(Source<ByteString, NotUsed> json) {
         return OK.withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, json));
+    }
+
+    static HttpResponse stream(Source<MessagePart, NotUsed> lines) {
+        return ok(lines.map(MessagePart::bytes)).addAttribute(Exchanges.MESSAGES, new Exchanges.Messages(lines));
     }
 
     /** The response to a stream that completed without a message. It has neither a content type nor metadata. */

@@ -2,6 +2,7 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
 import io.actd.actors.request.Caller;
+import io.actd.actors.request.MessagePart;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RpcException;
@@ -21,10 +22,7 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
     <Q extends Message> CompletionStage<HttpResponse> serve(
             RpcMethod<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
-            // HTTP/1 clients read no response before they have sent their whole request.
-            Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
-                    ? request.entity().getDataBytes()
-                    : Source.completionStage(bodies.readFully(request, headers.caller()));
+            var body = request.entity().getDataBytes();
             return lines(method, bodies.messages(body, method.parser(), headers.caller()), request, headers);
         }
         return bodies.readFully(request, headers.caller())
@@ -36,12 +34,12 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
 
     private <Q extends Message> CompletionStage<HttpResponse> lines(
             RpcMethod<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
-        var lines = method.encode(results(method, messages, headers.caller()), JsonLines.INSTANCE);
+        var lines = method.encodeParts(results(method, messages, headers.caller()), JsonLines.INSTANCE);
         return Exchanges.begin(lines, request, bodies.materializer()).handle((started, failure) -> {
             if (failure != null)
                 return JsonResponses.failedStream(RpcException.of(failure).status());
             if (started.first().isEmpty()) return JsonResponses.emptyStream();
-            return JsonResponses.ok(Source.from(started.first()).concat(withError(started.second())));
+            return JsonResponses.stream(Source.from(started.first()).concat(withError(started.second())));
         });
     }
 
@@ -55,9 +53,9 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
     }
 
     /** Adds the error of a failed stream as the last line. */
-    private static Source<ByteString, NotUsed> withError(Source<ByteString, NotUsed> lines) {
-        return lines.recover(new PFBuilder<Throwable, ByteString>()
-                .matchAny(JsonStreams::error)
+    private static Source<MessagePart, NotUsed> withError(Source<MessagePart, NotUsed> lines) {
+        return lines.recover(new PFBuilder<Throwable, MessagePart>()
+                .matchAny(failure -> MessagePart.whole(error(failure)))
                 .build());
     }
 

@@ -302,12 +302,16 @@ abstract class Exchange {
         } else {
             writeHeaders(response, false);
             connection.flushSoon();
-            var direct = response.getAttribute(Exchanges.DIRECT);
-            if (direct.isPresent()) stream(direct.get().writeTo(this::encode), this::writeChunk);
-            else if (response.entity() instanceof HttpEntity.Chunked chunked)
-                stream(chunked.getChunks(), this::writeChunk);
-            else stream(response.entity().getDataBytes(), this::writeBytes);
+            streamBody(response);
         }
+    }
+
+    /** Starts to send a body that is not strict, after its headers. */
+    void streamBody(HttpResponse response) {
+        var direct = response.getAttribute(Exchanges.DIRECT);
+        if (direct.isPresent()) stream(direct.get().writeTo(this::encode), this::writeChunk);
+        else if (response.entity() instanceof HttpEntity.Chunked chunked) stream(chunked.getChunks(), this::writeChunk);
+        else stream(response.entity().getDataBytes(), this::writeBytes);
     }
 
     /** @param writer its stage completes when the next chunk may follow */
@@ -342,7 +346,7 @@ abstract class Exchange {
         return writeBytes(chunk.data());
     }
 
-    private CompletionStage<Void> writeBytes(ByteString bytes) {
+    final CompletionStage<Void> writeBytes(ByteString bytes) {
         // Copies now, so that the bytes do not wait on the heap and survive collections.
         return bytes.isEmpty() ? CONTINUE : writeBuffer(wrap(bytes));
     }

@@ -2,6 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.actors.request.GrpcStatus;
 import io.actd.actors.request.Limit;
+import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -165,7 +166,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ClientPort.Event.SHUTDOWN) {
             lingering = true;
-            if (current != null) closing = true;
+            closing |= current != null;
+            if (current != null) current.closeIfDone();
             else connection.schedule(() -> closeIfIdle(context), ClientPort.LINGER);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             closing = true;
@@ -195,6 +197,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         private boolean malformed;
 
         private boolean awaitsMemory;
+
+        /** Not null if the body has its chunk framing already. A write to the encoder's own context skips the encoder. */
+        private @Nullable ChannelHandlerContext encoder;
 
         RequestExchange(ChannelHandlerContext context, HttpRequest request) {
             super(Http1Handler.this.connection);
@@ -279,8 +284,19 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         }
 
         @Override
+        void streamBody(HttpResponse response) {
+            var messages = response.getAttribute(Exchanges.MESSAGES);
+            if (messages.isEmpty() || isHttp10()) {
+                super.streamBody(response);
+                return;
+            }
+            encoder = context.pipeline().context(HttpResponseEncoder.class);
+            stream(messages.get().parts().map(new ChunkFramer()::frame), this::writeBytes);
+        }
+
+        @Override
         ChannelFuture writeData(ByteBuf bytes) {
-            return context.write(new DefaultHttpContent(bytes));
+            return encoder != null ? encoder.write(bytes) : context.write(new DefaultHttpContent(bytes));
         }
 
         @Override
@@ -301,7 +317,11 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         void closeIfDone() {
             if (!isResponded() || isClosed()) return;
             body.discard();
-            if (!body.isComplete() && !malformed) return;
+            if (!body.isComplete() && !malformed) {
+                // The client of a bidirectional stream may never end its request.
+                if (closing && isStreamingResponse()) connection.schedule(context::close, ClientPort.LINGER);
+                return;
+            }
             close();
             current = null;
             if (closing) {
