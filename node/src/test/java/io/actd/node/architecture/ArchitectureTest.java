@@ -110,7 +110,9 @@ class ArchitectureTest {
     @Test
     void libraries_areUsedThroughTheirPublicPackages() {
         var internal = Pattern.compile("(?m)^import (?:static )?([\\w.]+\\.(?:impl|internal)\\.[\\w.$]+)");
-        assertEquals(Set.of(), matches(internal, sources("src", ".java")));
+        var imports = matches(internal, sources("src", ".java"));
+        imports.removeIf(name -> name.startsWith("io.actd.client.internal.")); // not a library
+        assertEquals(Set.of(), imports);
     }
 
     @Test
