@@ -3,4 +3,4 @@
 set -eu
 target=$(cd "$1" && pwd)
 cd "$(dirname -- "$0")/.."
-cp -r --parents ./*.md LICENSE NOTICE docs testing/bench/RESULTS.md deploy/Containerfile deploy/kubernetes deploy/monitoring deploy/systemd "$target"
+cp -r --parents ./*.md LICENSE NOTICE docs testing/bench/RESULTS.md deploy/Containerfile deploy/helm deploy/systemd "$target"

@@ -16,9 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The settings that the files in {@code deploy} give a member. */
 class DeploymentFilesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"deploy/systemd/actd.service", "deploy/kubernetes/actd.yaml"})
+    @ValueSource(strings = {"deploy/systemd/actd.service", "deploy/helm/actd/values.yaml"})
     void deployedMember_compactsAutomatically(String file) throws Exception {
-        var retention = Pattern.compile("(?m)^[^#\n]*ETCD_AUTO_COMPACTION_RETENTION(?:=|, value: )(\\w+)")
+        var retention = Pattern.compile(
+                        "(?m)^[^#\n]*(?:ETCD_AUTO_COMPACTION_RETENTION=|auto-compaction-retention: )(\\w+)")
                 .matcher(read(ROOT.resolve(file)));
         assertTrue(retention.find());
         var config = NodeConfig.parse(Map.of("auto-compaction-retention", retention.group(1)));

@@ -50,7 +50,7 @@ class DocumentedNamesTest {
     void alertsAndDashboard_useExistingMetrics() {
         var used = matches(
                 Pattern.compile("\\b((?:etcd|actd|process|grpc_server)_[a-z_]+?)(?:_bucket)?\\b"),
-                files(ROOT.resolve("deploy/monitoring"), ".yaml", ".json"));
+                files(ROOT.resolve("deploy/helm/actd/monitoring"), ".yaml", ".json"));
         assertFalse(used.isEmpty());
         used.removeAll(matches(Pattern.compile("\"([a-z]+_[a-z_]+)\""), CODE));
         // The Prometheus client defines the process metrics.

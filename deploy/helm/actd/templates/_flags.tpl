@@ -1,0 +1,56 @@
+{{/*
+The flags that matter only when a member bootstraps or joins the cluster. They are in a ConfigMap, so that a change restarts no pod.
+A bootstrap needs all initial members, so one pod that has lost its volume cannot start a second cluster.
+*/}}
+{{- define "actd.initialFlags" -}}
+{{- $membership := .Values.membership }}
+{{- $names := list }}
+{{- range .Values.replicaCount | default $membership.voters | min $membership.voters | int | until }}
+{{- $names = printf "%s-%d" (include "actd.fullname" $) . | append $names }}
+{{- end -}}
+initial-members: {{ join "," $names }}
+{{ include "actd.membershipFlags" . }}
+{{- end }}
+
+{{/* Flags of both actd and actdctl cluster set. */}}
+{{- define "actd.membershipFlags" -}}
+voters: {{ .Values.membership.voters | quote }}
+leader-zone: {{ .Values.membership.leaderZone | quote }}
+voter-grace-period: {{ .Values.membership.voterGracePeriod }}
+replica-grace-period: {{ .Values.membership.replicaGracePeriod }}
+{{- end }}
+
+{{- define "actd.flags" -}}
+name: $(POD_NAME)
+data-dir: /data/actd
+initial-cluster-token: {{ include "actd.id" . }}
+discovery-peer-urls: https://{{ include "actd.domain" . }}:2380
+listen-client-urls: {{ include "actd.clientScheme" . }}://0.0.0.0:2379
+listen-peer-urls: https://0.0.0.0:2380
+listen-metrics-urls: http://0.0.0.0:2381
+advertise-client-urls: {{ include "actd.clientUrl" (list . "$(POD_NAME)") }}
+initial-advertise-peer-urls: {{ include "actd.peerUrl" (list . "$(POD_NAME)") }}
+peer-secret-file: /etc/actd/peer-secret/secret
+{{- if include "actd.tlsSecret" (list . "peer") }}
+peer-cert-file: /etc/actd/peer-tls/tls.crt
+peer-key-file: /etc/actd/peer-tls/tls.key
+peer-trusted-ca-file: /etc/actd/peer-tls/ca.crt
+peer-client-cert-auth: true
+{{- else }}
+peer-auto-tls: true
+self-signed-cert-validity: 100
+{{- end }}
+{{- if include "actd.tlsSecret" (list . "client") }}
+cert-file: /etc/actd/client-tls/tls.crt
+key-file: /etc/actd/client-tls/tls.key
+{{- end }}
+{{- if .Values.tls.client.requireClientCertificates }}
+trusted-ca-file: /etc/actd/client-tls/ca.crt
+client-cert-auth: true
+{{- end }}
+{{- end }}
+
+{{/* The variable of a flag. The image sets some variables, and an argument for the same flag would be an error. */}}
+{{- define "actd.variable" -}}
+ETCD_{{ upper . | replace "-" "_" }}
+{{- end }}

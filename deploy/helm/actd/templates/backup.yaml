@@ -1,0 +1,67 @@
+{{- if .Values.backup.enabled }}
+{{- $name := include "actd.fullname" . }}
+{{- $backup := .Values.backup }}
+{{- $s3 := hasPrefix "s3://" $backup.destination }}
+{{- /* Not the Service, which would spread the backup's connections over members that have applied different entries. */}}
+{{- $endpoints := list }}
+{{- range until (int .Values.membership.voters) }}
+{{- $endpoints = include "actd.clientUrl" (list $ (printf "%s-%d" $name .)) | append $endpoints }}
+{{- end -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}-backup
+  {{- include "actd.metadata" (list . "backup") | nindent 2 }}
+spec:
+  replicas: {{ if .Values.restore.from }}0{{ else }}1{{ end }}
+  # A backup has one writer.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {{- include "actd.selector" (list . "backup") | nindent 6 }}
+  template:
+    {{- include "actd.pod" (list . "backup" $backup.podAnnotations) | nindent 4 }}
+      containers:
+        - name: backup
+          {{- include "actd.container" (list . $backup.resources) | nindent 10 }}
+          command: [actdctl, backup, run]
+          args:
+            - {{ quote $backup.destination }}
+            - --snapshot-every={{ $backup.snapshotEvery }}
+            - --metrics-address=0.0.0.0:2381
+            {{- with $backup.keep }}
+            - --keep={{ . }}
+            {{- end }}
+            {{- if $s3 }}
+            - --spool-dir=/backup/spool
+            {{- end }}
+            {{- with $backup.extraArgs }}{{ toYaml . | nindent 12 }}{{ end }}
+          env:
+            {{- include "actd.clientEnv" (list . (join "," $endpoints)) | nindent 12 }}
+            {{- with $backup.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with $backup.envFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
+          {{- end }}
+          ports:
+            - {name: metrics, containerPort: 2381}
+          readinessProbe:
+            httpGet: {path: /metrics, port: metrics}
+            timeoutSeconds: 5
+          volumeMounts:
+            - {name: backup, mountPath: /backup}
+            {{- include "actd.clientMounts" . | nindent 12 }}
+            {{- with $backup.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        {{- include "actd.backupVolumes" (list . $backup.destination) | nindent 8 }}
+        {{- include "actd.clientVolumes" . | nindent 8 }}
+{{- if not (or $s3 $backup.persistence.existingClaim) }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: {{ $name }}-backup
+  {{- include "actd.metadata" (list . "backup") | nindent 2 }}
+  annotations:
+    helm.sh/resource-policy: keep
+spec: {{- include "actd.claimSpec" $backup.persistence | nindent 2 }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,39 @@
+{{- $policy := .Values.networkPolicy }}
+{{- if $policy.enabled }}
+{{- range $component := ternary (list "member" "backup") (list "member") .Values.backup.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "actd.fullname" $ }}-{{ $component }}
+  {{- include "actd.metadata" (list $ $component) | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "actd.selector" (list $ $component) | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - {port: 2381}
+      {{- with $policy.metricsFrom }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- if eq $component "member" }}
+    - ports:
+        - {port: 2380}
+      from:
+        - podSelector:
+            matchLabels: {{- include "actd.selector" (list $ "member") | nindent 14 }}
+    - ports:
+        - {port: 2379}
+        {{- range $.Values.service.extraPorts }}
+        - {{ omit . "name" | toJson }}
+        {{- end }}
+      {{- with $policy.clientsFrom }}
+      from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/name: actd, app.kubernetes.io/instance: {{ quote $.Release.Name }}}
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,19 @@
+{{- $keys := dict }}
+{{- if not .Values.peerSecret.existingSecret }}{{ $_ := set $keys "peer" "secret" }}{{ end }}
+{{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}{{ $_ := set $keys "root" "password" }}{{ end }}
+{{- range $suffix, $key := $keys }}
+{{- $name := print (include "actd.fullname" $) "-" $suffix }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}
+  {{- include "actd.metadata" (list $ "member") | nindent 2 }}
+  annotations:
+    # It outlives the release, as the volumes do.
+    helm.sh/resource-policy: keep
+# helm template cannot look up the current value, and a new one would lock out each pod that restarts.
+immutable: true
+data:
+  {{ $key }}: {{ lookup "v1" "Secret" $.Release.Namespace $name | dig "data" $key (randAlphaNum 48 | b64enc) | quote }}
+{{- end }}

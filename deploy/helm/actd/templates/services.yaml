@@ -1,0 +1,30 @@
+{{- $name := include "actd.fullname" . }}
+{{- $member := list . "member" -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  {{- include "actd.metadata" $member | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  selector: {{- include "actd.selector" $member | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+    {{- with .Values.service.extraPorts }}{{ toYaml . | nindent 4 }}{{ end }}
+---
+# Members find each other through this Service, before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-members
+  {{- include "actd.metadata" $member | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "actd.selector" $member | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+    - {name: peer, port: 2380, targetPort: peer}

@@ -1,0 +1,172 @@
+# See docs/operations/kubernetes.md.
+
+image:
+  # Required: an image that was built from deploy/Containerfile.
+  repository: ""
+  # Empty: the chart's appVersion. May end with @sha256:DIGEST.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The name of the objects. Empty: the release name, followed by -actd unless it contains that.
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+# The number of members. Those beyond membership.voters are read replicas.
+replicaCount: 3
+
+# A Job applies these settings at each upgrade, without a restart.
+membership:
+  voters: 3
+  leaderZone: ""
+  voterGracePeriod: 1m
+  replicaGracePeriod: 1h
+
+# Further server flags, by name (docs/reference/flags.md).
+flags:
+  # Without compaction, a steady writer fills the quota.
+  auto-compaction-retention: 1h
+
+zones:
+  enabled: true
+  topologyKey: topology.kubernetes.io/zone
+  # DoNotSchedule enforces the spread, and excludes nodes without the label.
+  whenUnsatisfiable: ScheduleAnyway
+  # How a member learns its zone.
+  #   pod:  from the label that Kubernetes 1.35 and newer copies from the node to the pod.
+  #   node: an init container reads the node, for which the chart creates a ClusterRole.
+  #   auto: pod if the Kubernetes version and the topologyKey allow it, otherwise node.
+  source: auto
+
+# Each side takes either a Secret with tls.crt, tls.key and ca.crt, or a cert-manager issuer such as {name: ca, kind: ClusterIssuer}.
+tls:
+  # With neither, clients use plain HTTP.
+  client:
+    existingSecret: ""
+    issuerRef: {}
+    # Further names for the certificate from cert-manager.
+    extraDnsNames: []
+    requireClientCertificates: false
+  # With neither, peers use self-signed certificates, and only the peer secret authenticates them.
+  peer:
+    existingSecret: ""
+    issuerRef: {}
+
+peerSecret:
+  # A Secret with the key "secret", of at least 32 random characters. Empty: generated once. Set it if you deploy with helm template.
+  existingSecret: ""
+
+auth:
+  # Creates the user root and enables authentication.
+  enabled: false
+  # A Secret with root's password under the key "password". Empty: generated once. Set it if you deploy with helm template.
+  existingSecret: ""
+
+# Kubernetes does not allow changing these for an existing StatefulSet.
+persistence:
+  size: 10Gi
+  # Empty: the default class.
+  storageClass: ""
+
+# The heap may use half of the memory limit, and keys and leases 30 % of the heap: 300 MiB, or about 4 million keys of 60 bytes.
+# With values of 500 bytes, these also fill the default quota of 2 GiB. Raise both together (docs/operations/sizing.md).
+resources:
+  requests: {cpu: 500m, memory: 2Gi}
+  limits: {memory: 2Gi}
+
+service:
+  type: ClusterIP
+  annotations: {}
+  # Further ports of the members, such as {name: dns, port: 8600, protocol: UDP}.
+  extraPorts: []
+
+podDisruptionBudget:
+  enabled: true
+
+# Only members reach the peer port. The lists hold NetworkPolicy peers; an empty one admits everybody.
+networkPolicy:
+  enabled: true
+  clientsFrom: []
+  metricsFrom: []
+
+# For the members.
+podAnnotations: {}
+# Whether members must be on different nodes: preferred or required.
+podAntiAffinity: preferred
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# For all pods.
+podLabels: {}
+nodeSelector: {}
+nodeAffinity: {}
+tolerations: []
+priorityClassName: ""
+# Where the platform assigns the IDs, set the three numbers to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# The Job that applies the membership settings and enables authentication.
+setup:
+  podAnnotations: {}
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 256Mi}
+
+backup:
+  enabled: false
+  # A directory on the volume at /backup, or s3://BUCKET/PREFIX.
+  destination: /backup/actd
+  # Empty: keep everything.
+  keep: 24h,7d,4w
+  snapshotEvery: 24h
+  # Further arguments of actdctl backup run.
+  extraArgs: []
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  # A restore uses the following values too.
+  persistence:
+    existingClaim: ""
+    size: 50Gi
+    storageClass: ""
+  # For S3: AWS_REGION, AWS_ENDPOINT_URL and the credentials, or annotations for a web identity.
+  env: []
+  envFrom: []
+  serviceAccountAnnotations: {}
+  podAnnotations: {}
+  extraVolumes: []
+  extraVolumeMounts: []
+
+restore:
+  # A backup's destination, or a snapshot /backup/NAME.db. While it is set, no member runs, and a Job fills the first member's volume.
+  from: ""
+  # Further arguments of the restore, such as [--at=2026-12-19T10:42:30].
+  extraArgs: []
+
+# The labels are those by which your Prometheus Operator or Grafana selects the object.
+monitoring:
+  podMonitor:
+    enabled: false
+    interval: 30s
+    labels: {}
+  # Needs the PodMonitor.
+  prometheusRule:
+    enabled: false
+    labels: {}
+    # Added to each alert.
+    alertLabels: {}
+    disabledAlerts: []
+  dashboard:
+    enabled: false
+    labels: {grafana_dashboard: "1"}

@@ -1,0 +1,70 @@
+package io.actd.multijvm.kubernetes;
+
+import static io.actd.multijvm.kubernetes.Tools.CHART;
+import static io.actd.multijvm.kubernetes.Tools.IMAGE;
+import static io.actd.multijvm.kubernetes.Tools.RESOURCES;
+import static io.actd.multijvm.kubernetes.Tools.output;
+import static io.actd.multijvm.kubernetes.Tools.run;
+import static io.actd.multijvm.kubernetes.Tools.values;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The rules under {@code promtool test rules} (Prometheus 2.42). */
+@Tag("slow")
+class AlertsTest {
+    private static final Path RULES = CHART.resolve("monitoring/alerts.yaml");
+
+    @Test
+    void anyJobName_alertsFire(@TempDir Path directory) throws IOException {
+        testRules(directory, Files.readString(RULES), "alerts-test.yaml");
+    }
+
+    @Test
+    void prometheusRule_firesOnlyForItsRelease(@TempDir Path directory) throws IOException {
+        var object = output(run(
+                "helm",
+                "template",
+                "actd",
+                CHART.toString(),
+                "--namespace=a",
+                IMAGE,
+                values("secure"),
+                "--show-only=templates/prometheusrule.yaml"));
+        assertEquals(alerts(Files.readString(RULES)), alerts(object));
+        testRules(directory, object.substring(object.indexOf("  groups:")), "release-alerts-test.yaml");
+    }
+
+    @Test
+    void everyAlert_isTestedAndDocumented() throws IOException {
+        var defined = alerts(Files.readString(RULES));
+        assertEquals(defined, alerts(Files.readString(RESOURCES.resolve("alerts-test.yaml"))));
+        assertEquals(defined, alerts(Files.readString(Path.of("../docs/operations/monitoring.md"))));
+    }
+
+    private static void testRules(Path directory, String rules, String tests) throws IOException {
+        Files.writeString(directory.resolve("alerts.yaml"), rules);
+        output(run(
+                "promtool",
+                "test",
+                "rules",
+                Files.copy(RESOURCES.resolve(tests), directory.resolve(tests)).toString()));
+    }
+
+    private static List<String> alerts(String text) {
+        return Pattern.compile("Actd[A-Z]\\w+")
+                .matcher(text)
+                .results()
+                .map(match -> match.group())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

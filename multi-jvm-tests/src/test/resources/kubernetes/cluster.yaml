@@ -1,0 +1,34 @@
+# The objects that the chart's tests expect. The custom resources have no schema here.
+apiVersion: v1
+kind: List
+items:
+  - {apiVersion: v1, kind: Namespace, metadata: {name: strict, labels: {pod-security.kubernetes.io/warn: restricted}}}
+  - {apiVersion: v1, kind: Node, metadata: {name: node-0, labels: {topology.kubernetes.io/zone: a, z: z}}}
+  - {apiVersion: v1, kind: Node, metadata: {name: node-1, labels: {topology.kubernetes.io/zone: b, z: z}}}
+  - {apiVersion: v1, kind: Node, metadata: {name: node-2, labels: {topology.kubernetes.io/zone: c, z: z}}}
+  - {apiVersion: v1, kind: Node, metadata: {name: node-3}}
+  - {apiVersion: v1, kind: Node, metadata: {name: node-4, labels: {topology.kubernetes.io/zone: b, z: z}}}
+  - apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata: {name: certificates.cert-manager.io}
+    spec:
+      group: cert-manager.io
+      scope: Namespaced
+      names: {kind: Certificate, plural: certificates}
+      versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+  - apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata: {name: podmonitors.monitoring.coreos.com}
+    spec:
+      group: monitoring.coreos.com
+      scope: Namespaced
+      names: {kind: PodMonitor, plural: podmonitors}
+      versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+  - apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata: {name: prometheusrules.monitoring.coreos.com}
+    spec:
+      group: monitoring.coreos.com
+      scope: Namespaced
+      names: {kind: PrometheusRule, plural: prometheusrules}
+      versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
