@@ -1,11 +1,25 @@
 """Installs a program's dependencies with the package manager of its language."""
 
+import json
 import os
 import re
 import shutil
 import sys
+from pathlib import Path
 
 from .processes import run
+
+KUBERNETES = "k8s.io/kubernetes"
+
+
+def build_kubernetes(package, version, directory):
+    """Builds a command of Kubernetes into env/bin. "go install" cannot, because the module replaces its staging modules by directories."""
+    (directory / "go.mod").unlink(missing_ok=True)
+    run("go", "mod", "init", "program", cwd=directory)
+    original = Path(json.loads(run("go", "list", "-m", "-json", f"{KUBERNETES}@{version}", cwd=directory))["GoMod"]).read_text()
+    staging = [f"-replace={name}={name}@v0{version.removeprefix('v1')}" for name in re.findall(r"(\S+) => \./staging/", original)]
+    run("go", "mod", "edit", f"-require={KUBERNETES}@{version}", *staging, cwd=directory)
+    run("go", "build", "-mod=mod", f"-ldflags=-X k8s.io/component-base/version.gitVersion={version}", "-o", "env/bin/", package, cwd=directory)
 
 
 def install(source, directory):
@@ -15,8 +29,10 @@ def install(source, directory):
     match source.suffix:
         case ".sh":
             return ["sh", source]
-        case ".py" if needs[0][0].startswith("conda-forge::"):
-            if not (directory / "env/bin").exists():
+        case ".py" if needs[0][0].startswith(("conda-forge::", KUBERNETES)):
+            if needs[0][0].startswith(KUBERNETES):
+                build_kubernetes(*needs[0][0].split("@"), directory)
+            elif not (directory / "env/bin").exists():
                 run("micromamba", "create", "--yes", "--prefix", directory / "env", "--channel", "conda-forge", *needs[0])
             path = f"PATH={directory}/env/bin:{os.environ['PATH']}"
             return ["env", path, f"PYTHONPATH={source.parents[2]}", sys.executable, "-u", source]
