@@ -11,6 +11,8 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
@@ -24,7 +26,7 @@ import javax.net.ssl.SSLException;
 final class GrpcProbes {
     private static final int MAX_RESPONSE_BYTES = 4 << 10;
 
-    /** Shared, because each holds a copy of the trust store outside the heap. */
+    /** Shared, because each holds a copy of the trust store. */
     private final Map<Probe.Tls, SslContext> contexts = new EnumMap<>(Probe.Tls.class);
 
     /** Passes if the service is SERVING. A channel to a socket address uses neither a resolver nor a proxy. */
@@ -77,7 +79,9 @@ final class GrpcProbes {
     private SslContext context(Probe.Tls tls) throws SSLException {
         if (!contexts.containsKey(tls)) {
             var trust = tls == Probe.Tls.VERIFIED ? null : InsecureTrustManagerFactory.INSTANCE;
-            contexts.put(tls, GrpcSslContexts.forClient().trustManager(trust).build());
+            // BoringSSL, gRPC's default, supports fewer types of keys.
+            var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+            contexts.put(tls, builder.trustManager(trust).build());
         }
         return contexts.get(tls);
     }

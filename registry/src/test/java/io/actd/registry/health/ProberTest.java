@@ -7,19 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
+import io.actd.protocol.Pem;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthGrpc;
 import io.actd.registry.health.Probe.Result;
 import io.actd.registry.health.Probe.Tls;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +84,25 @@ class ProberTest {
         }
         for (var type : Probe.Type.values())
             assertEquals(Result.of(false, "connection refused"), probe(type, Ports.free(), "/"));
+    }
+
+    @Test
+    void grpcServiceWithAnEd25519Key_passes(@TempDir Path dir) throws Exception {
+        var keys = TestCa.keys("Ed25519", 0);
+        new TestCa(dir, "ca.crt").issue("server", "server", Duration.ofDays(1), keys, true);
+        var tls = SslContextBuilder.forServer(keys.getPrivate(), Pem.certificates(dir.resolve("server.crt")));
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0))
+                .sslContext(GrpcSslContexts.configure(tls, SslProvider.JDK).build())
+                .addService(new HealthService())
+                .build()
+                .start();
+        try {
+            assertEquals(
+                    Result.of(true, "gRPC health status SERVING"),
+                    probe(Probe.Type.GRPC, "127.0.0.1", server.getPort(), "SERVING", Tls.UNVERIFIED));
+        } finally {
+            server.shutdownNow();
+        }
     }
 
     @Test
