@@ -3,4 +3,6 @@
 set -eu
 target=$(cd "$1" && pwd)
 cd "$(dirname -- "$0")/.."
-cp -r --parents ./*.md LICENSE NOTICE docs testing/bench/RESULTS.md deploy/Containerfile deploy/helm deploy/systemd "$target"
+tar -cf "$target/files.tar" ./*.md LICENSE NOTICE docs testing/bench/RESULTS.md deploy/Containerfile deploy/helm deploy/systemd
+tar -xf "$target/files.tar" -C "$target"
+rm "$target/files.tar"

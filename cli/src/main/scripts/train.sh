@@ -3,7 +3,7 @@
 dist=$1
 export ACTD_NO_REBUILD=1
 # Variables such as ETCD_WAL_DIR would point the training run at a real member's files or cluster.
-for name in $(env | sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
+for name in $(env | LC_ALL=C sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
 home=${2-$(CDPATH= cd -- "$(dirname -- "$0")/../../../.." && pwd -P)}
 scripts=$home/lib/scripts # in a release
 [ -d "$scripts" ] || scripts=$home/node/src/main/scripts

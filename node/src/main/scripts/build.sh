@@ -1,10 +1,12 @@
 # Builds actd, actdctl and actdutl in a checkout. Sourced by the launchers, which set home and have sourced find-jdk.sh.
 
+modules='protocol raft persistence actors grpc-api registry node cli'
+
 # Prints a checksum of everything that the programs are built from. It depends on contents only, so a copy of a checkout is up to date.
 source_checksum() (
     cd "$home" || exit
-    for module in protocol raft persistence actors grpc-api registry node cli; do
-        find "$module/pom.xml" "$module/src/main" -type f ! -path '*/src/main/scripts/*'
+    for module in $modules; do
+        find "$module/pom.xml" "$module/src/main" -type f ! -path '*/src/main/scripts/*' ! -name .DS_Store
     done | LC_ALL=C sort | tr '\n' '\0' | xargs -0 cksum pom.xml | cksum
 )
 
@@ -30,10 +32,8 @@ print_progress() {
 # Waits for the lock on the build's files, which descriptor 9 then holds.
 lock_build() {
     mkdir -p "$home/target"
-    exec 9>"$home/target/build.lock"
-    flock -n 9 && return
-    echo "$program: waiting for another process to finish the build"
-    flock 9
+    . "$home/node/src/main/scripts/lock.sh"
+    lock "$home/target/build.lock" "$program: waiting for another process to finish the build"
 }
 
 # ensure_built PROGRAM DIST: builds all programs unless DIST is up to date. Returns 1 if PROGRAM cannot run.
@@ -59,6 +59,10 @@ ensure_built() (
     [ ! -d "$dist/lib" ] || echo "$program: the sources have changed since the last build"
     echo "$program: building actd, actdctl and actdutl; Maven's output is in $log"
     cd "$home" || exit
+    # A killed build may have left truncated classes and jars, which Maven would consider up to date.
+    if [ -e "$log" ] && ! grep -Eq 'BUILD (SUCCESS|FAILURE)' "$log"; then
+        for module in $modules; do rm -rf "$module/target"; done
+    fi
     # A running member keeps the deleted jars open. Overwriting them would break it.
     rm -rf node/target/actd cli/target/tools
     # On this JDK Maven compiles in its own JVM, which exits before C2 would pay off.
@@ -79,8 +83,12 @@ is_trained() {
 # ensure_trained DIST: creates the AOT cache of actd, once for each build and JDK. actd can run whatever the result.
 ensure_trained() (
     program=actd dist=$1
-    # Other JVM options, such as an agent or another collector, may make the JVM ignore the cache.
-    [ -z "${ACTD_NO_REBUILD-}${ACTD_JAVA_OPTS-}" ] && [ -w "$home" ] && [ -w "$dist" ] && ! is_trained "$dist" || exit
+    # JVM options other than the heap size, such as an agent or another collector, may make the JVM ignore the cache.
+    for option in ${ACTD_JAVA_OPTS-}; do
+        case $option in -Xmx* | -XX:MaxHeapSize=*) ;; *) exit ;; esac
+    done
+    unset ACTD_JAVA_OPTS
+    [ -z "${ACTD_NO_REBUILD-}" ] && [ -w "$home" ] && [ -w "$dist" ] && ! is_trained "$dist" || exit
     exec >&2 </dev/null
     lock_build && ! is_trained "$dist" || exit
     echo "actd: creating the AOT cache, with which this build starts faster; ACTD_NO_REBUILD=1 skips this"

@@ -1,10 +1,12 @@
 # Finds the JDK that runs actd, selects its locale, and checks AOT caches against it. Sourced by the launchers and the training scripts.
-# Sets jdk (its directory, empty if there is none) and jdk_feature (for example 25).
-# It uses the first that is version 21 or newer of: ACTD_JAVA_HOME, JAVA_HOME, the newest in /usr/lib/jvm, java on the PATH.
+# Sets jdk (its directory, empty if there is none), jdk_feature (for example 25) and os (for example Linux or Darwin).
+# It uses the first that is version 21 or newer of: ACTD_JAVA_HOME, JAVA_HOME, the newest that the system, Homebrew or SDKMAN has
+# installed, java on the PATH.
+os=$(uname -s)
 
 # The JVM decodes arguments, environment variables and file names by the locale. Without a locale, or with one that is not installed
-# (locale then prints errors), it supports only ASCII.
-[ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
+# (locale then prints errors), it supports only ASCII. On macOS it always uses UTF-8.
+[ "$os" = Darwin ] || [ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
 
 # Selects the JDK in directory $1 if it is version 21 or newer, and newer than the one selected so far.
 consider_jdk() {
@@ -21,11 +23,20 @@ jdk= jdk_feature=0
 consider_jdk "${ACTD_JAVA_HOME-}"
 [ -n "$jdk" ] || consider_jdk "${JAVA_HOME-}"
 if [ -z "$jdk" ]; then
-    for directory in /usr/lib/jvm/*; do consider_jdk "$directory"; done
+    if [ "$os" = Darwin ]; then
+        consider_jdk "$(PATH=$PATH:/usr/libexec && java_home 2>/dev/null)"
+        for prefix in "${HOMEBREW_PREFIX:-/opt/homebrew}" /usr/local; do
+            for directory in "$prefix"/opt/openjdk*; do consider_jdk "$directory/libexec/openjdk.jdk/Contents/Home"; done
+        done
+    else
+        for directory in /usr/lib/jvm/*; do consider_jdk "$directory"; done
+    fi
+    for directory in "${SDKMAN_DIR:-${HOME-}/.sdkman}"/candidates/java/*; do consider_jdk "$directory"; done
 fi
 if [ -z "$jdk" ] && on_path=$(command -v java 2>/dev/null); then
-    on_path=$(readlink -f -- "$on_path")
     consider_jdk "${on_path%/bin/java}"
+    # It may be a link, or the script of a version manager.
+    [ -n "$jdk" ] || consider_jdk "$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')"
 fi
 
 # Prints the inputs of an AOT cache in directory $1: the JDK's version, and the names and sizes of the jars in $1/lib.

@@ -6,7 +6,7 @@ dist=$1
 unset ACTD_CLASSPATH ACTD_FAILPOINTS
 export ACTD_NO_REBUILD=1
 # Variables such as ETCD_WAL_DIR would point the training run at a real member's files or cluster.
-for name in $(env | sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
+for name in $(env | LC_ALL=C sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "$name"; done
 scripts=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd -P)
 launcher=${2-$scripts/../../../../bin/actd}
 rm -f "$dist/actd.aot" "$dist/actd.jsa" "$dist/aot-inputs" "$dist/aot-shortened"

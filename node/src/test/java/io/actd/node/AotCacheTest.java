@@ -84,6 +84,12 @@ class AotCacheTest {
                 Files.readString(dist.resolve("sized")));
     }
 
+    @Test
+    void maximumHeapOption_doesNotPreventTraining() throws Exception {
+        createCheckout(0);
+        assertEquals("run train run", launches("ACTD_JAVA_OPTS='-Xmx4g -XX:+UseZGC' actd; ACTD_JAVA_OPTS=-Xmx4g actd"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"-Xmx128m", "-Xmx131072K", "-Xmx1g -Xmx134217728", "-XX:MaxHeapSize=128M"})
     void smallMaximumHeap_limitsTheInitialHeap(String options) throws Exception {
