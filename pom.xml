@@ -155,9 +155,6 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId><version>${leveldbjni.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
-      <dependency>
-        <groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version><classifier>linux64</classifier>
-      </dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
         <groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><version>${leveldbjni.version}</version>

@@ -92,7 +92,7 @@
               <!-- A marker makes Maven skip the unpacking, so a rebuild must delete it together with the files. -->
               <markersDirectory>${dist}/markers</markersDirectory>
               <includeArtifactIds>leveldbjni-linux64,rocksdbjni</includeArtifactIds>
-              <includes>**/libleveldbjni.so,librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
+              <includes>**/libleveldbjni.so,librocksdbjni-linux64*,librocksdbjni-linux-aarch64*,librocksdbjni-osx-*</includes>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
               </fileMappers>

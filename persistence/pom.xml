@@ -13,7 +13,7 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId></dependency>
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency> <!-- for all platforms: Gradle ignores profiles by OS -->
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency> <!-- members are stored as JSON -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
@@ -40,13 +40,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The linux64 jar has the native code for 64-bit Linux with glibc; the one without a classifier, for all platforms. -->
-      <id>rocksdb-elsewhere</id>
-      <activation><os><arch>!amd64</arch></os></activation>
-      <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency></dependencies>
-    </profile>
-  </profiles>
 </project>

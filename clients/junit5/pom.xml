@@ -29,7 +29,6 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <!-- Leaves out RocksDB: Maven adds it on the machines that need it. -->
           <execution>
             <id>server</id>
             <phase>prepare-package</phase>
@@ -38,7 +37,7 @@
               <executable>sh</executable>
               <arguments>
                 <argument>-ec</argument>
-                <argument>to=target/classes/META-INF/actd-server; rm -rf $to; mkdir -p $to; cp ../../node/target/actd/lib/*.jar $to; cd $to; rm -f rocksdbjni-*.jar; ls *.jar &gt; index</argument>
+                <argument>to=target/classes/META-INF/actd-server; rm -rf $to; mkdir -p $to; cp ../../node/target/actd/lib/*.jar $to; cd $to; ls *.jar &gt; index</argument>
               </arguments>
             </configuration>
           </execution>
@@ -55,11 +54,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>rocksdb-elsewhere</id>
-      <activation><os><arch>!amd64</arch></os></activation>
-      <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><scope>runtime</scope></dependency></dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -126,7 +126,7 @@ class ConsumerIT {
     }
 
     /** The contents of the fenced code blocks in that language. */
-    private static List<String> blocks(List<String> pages, String language) throws IOException {
+    static List<String> blocks(List<String> pages, String language) throws IOException {
         var fenced = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```");
         var blocks = new ArrayList<String>();
         for (var page : pages) {
@@ -138,14 +138,14 @@ class ConsumerIT {
     }
 
     /** Removes and returns the only block that contains the text. */
-    private static String take(List<String> blocks, String text) {
+    static String take(List<String> blocks, String text) {
         var found = blocks.stream().filter(block -> block.contains(text)).toList();
         assertEquals(1, found.size(), "blocks with " + text);
         blocks.remove(found.getFirst());
         return found.getFirst();
     }
 
-    private static String template(String name, String example) throws IOException {
+    static String template(String name, String example) throws IOException {
         return Files.readString(Path.of("src/test/resources/consumer", name + ".template"))
                 .replace("// EXAMPLE", example);
     }

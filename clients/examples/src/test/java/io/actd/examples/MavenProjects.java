@@ -98,7 +98,7 @@ final class MavenProjects {
         return run(dir, command);
     }
 
-    private Path repository() throws IOException {
+    Path repository() throws IOException {
         var users = Path.of(System.getProperty("consumer.maven.repository"));
         var own = dir.resolve("repository");
         linkAllBut("io", users, own);
@@ -177,7 +177,7 @@ final class MavenProjects {
         return run(dir.resolve(name), command);
     }
 
-    private static String run(Path directory, List<String> command) throws IOException, InterruptedException {
+    static String run(Path directory, List<String> command) throws IOException, InterruptedException {
         var log = directory.resolve("output");
         var builder = new ProcessBuilder(command)
                 .directory(directory.toFile())

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.JarURLConnection;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -28,16 +29,13 @@ final class ServerLauncher implements AutoCloseable {
     /** This module also loads in Java 17, so that it can explain itself and does not break other tests. */
     static final boolean IS_JVM_SUPPORTED = Runtime.version().feature() >= 21;
 
+    private final List<Path> unpacked = new ArrayList<>();
     private final URLClassLoader classes;
 
     /** @param dir directory for the unpacked jars */
     ServerLauncher(Path dir) throws IOException {
         var urls = new ArrayList<URL>();
         for (var jar : jars(dir)) urls.add(jar.toUri().toURL());
-        // RocksDB is too large to bundle. On platforms without a native LevelDB, it must be on the test's class path.
-        for (var found :
-                Collections.list(ServerLauncher.class.getClassLoader().getResources("org/rocksdb/RocksDB.class")))
-            urls.add(((JarURLConnection) found.openConnection()).getJarFileURL());
         urls.add(ServerLauncher.class.getProtectionDomain().getCodeSource().getLocation());
         classes = new URLClassLoader("actd", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
             /** Hides manifests. Pekko reads them to compare versions, which takes long and is not needed for these jars. */
@@ -48,7 +46,7 @@ final class ServerLauncher implements AutoCloseable {
         };
     }
 
-    private static List<Path> jars(Path dir) throws IOException {
+    private List<Path> jars(Path dir) throws IOException {
         var elsewhere = System.getProperty("actd.server.lib");
         if (elsewhere != null) {
             try (var files = Files.list(Path.of(elsewhere))) {
@@ -57,7 +55,6 @@ final class ServerLauncher implements AutoCloseable {
                         .toList();
             }
         }
-        var unpacked = new ArrayList<Path>();
         for (var name : read(BUNDLE + "index").lines().toList()) {
             try (var jar = ServerLauncher.class.getResourceAsStream(BUNDLE + name)) {
                 if (jar == null) throw new IOException("actd-junit5 lacks " + name);
@@ -118,6 +115,12 @@ final class ServerLauncher implements AutoCloseable {
     public void close() {
         try {
             classes.close();
+            // The JDK keeps each jar open from which a resource was read by its URL, and Windows cannot delete it then.
+            for (var jar : unpacked) {
+                var connection = (JarURLConnection)
+                        URI.create("jar:" + jar.toUri().toURL() + "!/").toURL().openConnection();
+                connection.getJarFile().close();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

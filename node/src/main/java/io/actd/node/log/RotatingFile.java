@@ -1,15 +1,13 @@
 package io.actd.node.log;
 
 import com.google.common.io.MoreFiles;
-import java.io.FileOutputStream;
+import io.actd.persistence.environment.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -29,13 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class RotatingFile extends OutputStream {
     private static final Set<StandardOpenOption> TO_CREATE =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    private static final FileAttribute<?> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss.SSS");
 
     private final Path file;
     private final LogSettings.Rotation rotation;
-    private FileOutputStream out;
+    private OutputStream out;
     private long size;
     private long rotatedMillis;
     private @Nullable Thread cleanupThread;
@@ -48,9 +44,11 @@ final class RotatingFile extends OutputStream {
     }
 
     /** Creates the file with mode 0600, because it contains user names and keys. */
-    private static FileOutputStream open(Path file) throws IOException {
-        if (!Files.exists(file)) FileChannel.open(file, TO_CREATE, OWNER_ONLY).close();
-        return new FileOutputStream(file.toFile(), true);
+    private static OutputStream open(Path file) throws IOException {
+        if (!Files.exists(file))
+            FileChannel.open(file, TO_CREATE, Platform.ownerOnlyFile()).close();
+        // Windows could not rename the file of a FileOutputStream.
+        return Files.newOutputStream(file, StandardOpenOption.APPEND);
     }
 
     /** Reopens the file if it has been moved, deleted or truncated. */
@@ -72,7 +70,12 @@ final class RotatingFile extends OutputStream {
         try {
             out.write(bytes, offset, length);
         } catch (IOException e) {
-            out.getChannel().truncate(size); // removes a partial line left by a full disk
+            if (!Files.isRegularFile(file)) throw e; // opening a pipe would block
+            try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.truncate(size); // removes a partial line left by a full disk
+            } catch (IOException truncation) {
+                e.addSuppressed(truncation);
+            }
             throw e;
         }
         size += length;

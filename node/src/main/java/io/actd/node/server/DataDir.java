@@ -6,6 +6,7 @@ import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.ConfigException;
 import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Platform;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
@@ -65,8 +66,7 @@ final class DataDir {
             if (Files.isDirectory(dataDir)) {
                 inspect(dataDir);
             } else {
-                Files.createDirectories(
-                        dataDir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                Files.createDirectories(dataDir, Platform.ownerOnlyDirectory());
             }
         } catch (IOException e) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
@@ -99,6 +99,7 @@ final class DataDir {
                         .log("found invalid file under data directory");
             }
         }
+        if (Platform.IS_WINDOWS) return;
         var wider = EnumSet.copyOf(Files.getPosixFilePermissions(dataDir));
         wider.removeAll(EnumSet.of(
                 PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE));

@@ -6,6 +6,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Platform;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
@@ -87,6 +88,7 @@ final class EtcdDataDirConverter {
                     .log("converting a data directory restored by etcdutl");
             build(wal);
             environment.failpoints().hit("convert-before-original-renamed");
+            if (Platform.IS_WINDOWS) lock.close(); // there the rename fails while any process has the file open
             keepOriginal(member);
             install();
         }

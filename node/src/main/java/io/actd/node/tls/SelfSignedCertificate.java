@@ -1,6 +1,7 @@
 package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
+import io.actd.persistence.environment.Platform;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -54,8 +54,7 @@ public final class SelfSignedCertificate {
         var files = new TlsSettings.KeyFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
         if (Files.exists(files.certificate()) && Files.exists(files.key()) && isValid(files)) return files;
         try {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(directory, Platform.ownerOnlyDirectory());
             var keys = generateKeys();
             // The certificate is written last, so an interrupted first start leaves no certificate without its key.
             write(files.key(), new JcaPKCS8Generator(keys.getPrivate(), null));
@@ -113,7 +112,7 @@ public final class SelfSignedCertificate {
         }
         var temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(temporary, Platform.ownerOnlyFile());
         Files.write(temporary, text.toString().getBytes(StandardCharsets.US_ASCII));
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import io.actd.persistence.environment.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.iq80.leveldb.WriteOptions;
 
 /** The supported storage libraries. A store can only be opened with the engine that created it. */
 public enum StorageEngine {
-    /** Starts faster and needs less memory, but has native code only for Linux on x86-64. */
+    /** Starts faster and needs less memory, but has native code only for Linux with glibc on x86-64. */
     LEVELDB("LevelDB") {
         /**
          * leveldbjni 1.8 initializes each argument type on first use, which is not thread-safe, so this method uses all
@@ -38,9 +39,6 @@ public enum StorageEngine {
         }
     };
 
-    private static final boolean HAS_LEVELDB = System.getProperty("os.name").equals("Linux")
-            && System.getProperty("os.arch").equals("amd64");
-
     private final String displayName;
 
     StorageEngine(String displayName) {
@@ -51,7 +49,7 @@ public enum StorageEngine {
 
     /** Returns the engine for new stores on this platform. */
     static StorageEngine platformDefault() {
-        return HAS_LEVELDB ? LEVELDB : ROCKSDB;
+        return Platform.isGlibcOnAmd64() ? LEVELDB : ROCKSDB;
     }
 
     /** Returns the engine that created the store in a directory, or empty if there is no store. */

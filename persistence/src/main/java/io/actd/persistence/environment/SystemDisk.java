@@ -11,18 +11,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 
 /** The host's file system. Thread-safe, but each open file must be written by one thread at a time. */
 public final class SystemDisk implements Disk {
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_FILE = mode("rw-------");
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_DIRECTORY = mode("rwx------");
-
     @Override
     public boolean exists(Path path) {
         return Files.exists(path);
@@ -42,7 +36,7 @@ public final class SystemDisk implements Disk {
         for (Path d = directory.toAbsolutePath().normalize(); d != null && !Files.isDirectory(d); d = d.getParent())
             missing.push(d);
         for (var d : missing) {
-            Files.createDirectory(d, OWNER_ONLY_DIRECTORY);
+            Files.createDirectory(d, Platform.ownerOnlyDirectory());
             var parent = d.getParent();
             if (parent != null) syncDirectory(parent);
         }
@@ -51,7 +45,7 @@ public final class SystemDisk implements Disk {
     @Override
     public DiskFile open(Path file) throws IOException {
         var options = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
-        return new SystemFile(FileChannel.open(file, options, OWNER_ONLY_FILE));
+        return new SystemFile(FileChannel.open(file, options, Platform.ownerOnlyFile()));
     }
 
     @Override
@@ -72,6 +66,7 @@ public final class SystemDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
+        if (Platform.IS_WINDOWS) return; // the JDK cannot open a directory there
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
@@ -85,10 +80,6 @@ public final class SystemDisk implements Disk {
         if (bytes > 0 || file.getTotalSpace() > 0) return bytes;
         if (!Files.isDirectory(directory)) throw new NoSuchFileException(directory.toString());
         return Long.MAX_VALUE;
-    }
-
-    private static FileAttribute<Set<PosixFilePermission>> mode(String permissions) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
     private record SystemFile(FileChannel channel) implements DiskFile {

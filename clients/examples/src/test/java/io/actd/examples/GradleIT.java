@@ -1,0 +1,60 @@
+package io.actd.examples;
+
+import static io.actd.examples.ConsumerIT.blocks;
+import static io.actd.examples.ConsumerIT.take;
+import static io.actd.examples.ConsumerIT.template;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.testkit.Ports;
+import io.actd.testkit.Programs;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The documented examples with Gradle 9.3, which ignores Maven's profiles by OS and selects the highest version of a
+ * library instead of the nearest. The members use RocksDB, as everywhere but on Linux for x86-64.
+ */
+@Tag("soak")
+class GradleIT {
+    private static final List<String> PAGES = List.of("README.md", "docs/reference/java-client.md");
+
+    @Test
+    void junit5AndEmbeddedExamplesWithoutLevelDb_run(@TempDir Path dir) throws Exception {
+        var gradle = Programs.require("gradle");
+        var projects = new MavenProjects(dir);
+        var examples = blocks(PAGES, "java");
+        var documented = "plugins { id('application') }\n" + take(blocks(PAGES, "groovy"), "actd-junit5");
+        projects.write("settings.gradle", "include('junit5', 'embedded')");
+        projects.write("gradle.properties", "org.gradle.jvmargs=-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
+        // x86_64 is the name of this architecture on macOS.
+        projects.write("junit5/build.gradle", documented + """
+                tasks.test {
+                    jvmArgs('-XX:TieredStopAtLevel=1', '-Dos.arch=x86_64')
+                    testLogging { events('passed', 'failed'); exceptionFormat = 'full' }
+                }
+                """);
+        var embedded = take(examples, "Actd.start").replace("Map.of(", "flags(");
+        projects.write("embedded/src/main/java/Main.java", template("Embedded", embedded));
+        projects.write(
+                "embedded/build.gradle", documented + """
+                dependencies { implementation('io.actd:actd-node:%s') }
+                application {
+                    mainClass = 'Main'
+                    applicationDefaultJvmArgs = ['-XX:TieredStopAtLevel=1', '-Doptional.features=true', '-Dport=%d']
+                }
+                """.formatted(System.getProperty("actd.version"), Ports.free()));
+        try {
+            var repository = "-Dmaven.repo.local=" + projects.repository();
+            var output = MavenProjects.run(
+                    dir, List.of(gradle.toString(), "--no-daemon", repository, ":junit5:test", ":embedded:run"));
+            assertTrue(output.contains(" PASSED"), output);
+            assertTrue(output.contains("serving at [https://127.0.0.1:"), output);
+        } finally {
+            projects.deleteLinks();
+        }
+    }
+}
