@@ -46,6 +46,7 @@
     <protobuf.version>3.25.9</protobuf.version> <!-- pekko-grpc and grpc-java are built for 3 -->
     <leveldbjni.version>1.8</leveldbjni.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -155,6 +156,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId><version>${leveldbjni.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
         <groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><version>${leveldbjni.version}</version>

@@ -7,7 +7,6 @@
   <description>A client of actd and etcd for Java, and recipes: locks, elections, queues. One jar without dependencies</description>
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
-    <gson.version>2.15.0</gson.version>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.source.skip>false</maven.source.skip>
   </properties>
@@ -23,7 +22,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency> <!-- reads private keys -->
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency> <!-- gRPC needs it too -->
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency> <!-- gRPC needs it too -->
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency> <!-- gRPC needs it too -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -22,6 +22,7 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-coordination_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_${scala.binary.version}</artifactId><version>1.2.1</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-tools_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-bootstrap_${scala.binary.version}</artifactId><version>${pekko.management.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -13,6 +13,7 @@ import io.actd.multijvm.client.Browser;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.testkit.InstanceValues;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -259,6 +260,16 @@ class ConsoleIT {
         open("services");
         browser.sees(".service", "web 1 of 3 up", "10.0.0.1:80 Registered", "bad Invalid record");
         browser.sees(".service tr", "10.0.0.2:80 Critical TCP", "refused");
+    }
+
+    @Test
+    void services_acceptTheSameValuesAsOtherReaders() throws Exception {
+        int id = 0;
+        for (var value : InstanceValues.VALID.values()) put("/services/good/" + id++, value);
+        for (var value : InstanceValues.INVALID) put("/services/bad/" + id++, value);
+        open("services");
+        browser.sees(".service", "bad 0 of " + InstanceValues.INVALID.size() + " up");
+        for (var address : InstanceValues.VALID.keySet()) browser.sees(".service tr", address + " Registered");
     }
 
     @Test

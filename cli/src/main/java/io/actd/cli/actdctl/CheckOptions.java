@@ -4,6 +4,7 @@ import static io.actd.cli.common.CommandException.badArguments;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.actd.protocol.naming.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,6 @@ import picocli.CommandLine.Option;
 
 /** The flags of {@code service register} that define a health check. */
 final class CheckOptions {
-    private static final Pattern ADDRESS = Pattern.compile("(?:[\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):(\\d{1,5})");
     private static final Pattern URL = Pattern.compile("(https?)://([^/?#]+?)(:\\d+)?(/.*)?");
     private static final Pattern HEADER = Pattern.compile("([\\w!#$%&'*+.^`|~-]+):([\\t\\p{Print}]*)");
 
@@ -95,10 +95,8 @@ final class CheckOptions {
         return json;
     }
 
-    static String requireAddress(String text) {
-        var address = ADDRESS.matcher(text);
-        int port = address.matches() ? Integer.parseInt(address.group(1)) : 0;
-        if (port < 1 || port > 65_535) throw badArguments(GoText.quote(text) + " is not HOST:PORT");
+    private static String requireAddress(String text) {
+        if (!Address.isHostAndPort(text)) throw badArguments(GoText.quote(text) + " is not HOST:PORT");
         return text;
     }
 

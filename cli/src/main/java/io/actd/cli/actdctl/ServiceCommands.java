@@ -8,10 +8,13 @@ import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.naming.InstanceKey;
+import io.actd.protocol.naming.InstanceValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,7 +36,7 @@ final class ServiceCommands extends CommandGroup {
     /** The base class of the subcommands. */
     abstract static class ServiceCommand extends ClientCommand {
         @Option(names = "--service-prefix", description = "the members' --service-prefix (default /services/)")
-        String prefix = "/services/";
+        String prefix = InstanceKey.DEFAULT_PREFIX;
 
         final ServiceKeys keys() {
             if (!prefix.endsWith("/")) throw badArguments("--service-prefix must end with a slash");
@@ -67,26 +70,30 @@ final class ServiceCommands extends CommandGroup {
         int run() {
             requireArgs(2, 2, "service register takes two arguments: a name and HOST:PORT");
             requireFormat("simple");
-            var name = args.getFirst();
             var address = args.get(1);
-            if (!name.matches("[\\w.-]+"))
-                throw badArguments("a service name consists of letters, digits, \"-\", \"_\" and \".\"");
-            CheckOptions.requireAddress(address);
+            var id = id(args.getFirst(), address);
             var definition = check.toJson();
             var keys = keys();
-            var id = name + "/" + address;
             long lease = ttl == null ? 0 : grant(PutCommand.seconds(ttl));
             if (definition == null) {
-                keys.deleteIfPermitted(ServiceKeys.CHECKS, id); // an earlier check would still control the instance
-                var value = JsonNodeFactory.instance.objectNode();
-                keys.put(prefix, id, value.put("Op", 0).put("Addr", address).putNull("Metadata"), lease);
+                keys.deleteIfPermitted(
+                        InstanceKey.CHECK_PREFIX, id); // an earlier check would still control the instance
+                keys.put(prefix, id, InstanceValue.format(address, Map.of()), lease);
             } else {
-                keys.put(ServiceKeys.CHECKS, id, definition, lease);
+                keys.put(InstanceKey.CHECK_PREFIX, id, definition.toString(), lease);
             }
             println("Registered " + id + (lease == 0 ? "" : " with lease " + LeaseCommands.hex(lease)));
             flush();
             if (definition != null) reportCheck(keys, id);
             return 0;
+        }
+
+        private String id(String name, String address) {
+            try {
+                return InstanceKey.of(name, address).path();
+            } catch (IllegalArgumentException e) {
+                throw badArguments(String.valueOf(e.getMessage()));
+            }
         }
 
         private long grant(long seconds) {
@@ -118,7 +125,7 @@ final class ServiceCommands extends CommandGroup {
         int run() {
             requireArgs(0, 1, "service list takes at most one argument: a name");
             requireFormat("simple", "table", "json");
-            var instances = keys().instances(args.isEmpty() ? "" : args.getFirst() + "/");
+            var instances = keys().instances(args.isEmpty() ? "" : args.getFirst());
             if (format().equals("json")) printJson(instances);
             else printTable(instances);
             flush();
@@ -130,13 +137,13 @@ final class ServiceCommands extends CommandGroup {
             var json = JsonNodeFactory.instance.arrayNode();
             for (var instance : instances) {
                 var fields = json.addObject()
-                        .put("service", instance.service())
+                        .put("service", instance.key().service())
                         .put("address", instance.address())
                         .put("published", instance.published())
                         .put("status", instance.status());
                 if (!instance.check().isEmpty()) fields.put("check", instance.check());
-                if (instance.sinceMillis() != 0)
-                    fields.put("output", instance.output()).put("since", instance.sinceMillis());
+                if (!instance.output().isEmpty()) fields.put("output", instance.output());
+                if (instance.sinceMillis() != 0) fields.put("since", instance.sinceMillis());
                 if (instance.lease() != 0) fields.put("lease", LeaseCommands.hex(instance.lease()));
             }
             println(json);
@@ -147,7 +154,7 @@ final class ServiceCommands extends CommandGroup {
             for (var instance : instances) {
                 var since = Instant.ofEpochMilli(instance.sinceMillis()).truncatedTo(ChronoUnit.SECONDS);
                 table.row(
-                        printable(instance.service()),
+                        printable(instance.key().service()),
                         printable(instance.address()),
                         printable(instance.check()),
                         printable(instance.status()),
@@ -164,9 +171,9 @@ final class ServiceCommands extends CommandGroup {
         int run() {
             requireArgs(2, 2, "service deregister takes two arguments: a name and HOST:PORT");
             requireFormat("simple");
-            var id = args.getFirst() + "/" + args.get(1);
-            if (!keys().remove(id)) throw CommandException.error("instance " + id + " is not registered");
-            println("Deregistered " + id);
+            var key = new InstanceKey(args.getFirst(), args.get(1));
+            if (!keys().remove(key)) throw CommandException.error("instance " + key.path() + " is not registered");
+            println("Deregistered " + key.path());
             return 0;
         }
     }

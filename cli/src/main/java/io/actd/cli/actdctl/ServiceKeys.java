@@ -1,6 +1,8 @@
 package io.actd.cli.actdctl;
 
 import static io.actd.cli.actdctl.ClientCommand.bytes;
+import static io.actd.protocol.naming.InstanceKey.CHECK_PREFIX;
+import static io.actd.protocol.naming.InstanceKey.STATUS_PREFIX;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +15,8 @@ import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.protocol.naming.InstanceKey;
+import io.actd.protocol.naming.InstanceValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -29,21 +33,19 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the prefix of the instance keys
  */
 record ServiceKeys(ClientCommand command, String prefix) {
-    static final String CHECKS = "/health/checks/";
-    private static final String STATUSES = "/health/status/";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
      * An instance with the state of its check.
      *
-     * @param published whether its key exists, so that DNS and clients find it
+     * @param published whether it has a valid key and value, so that DNS and clients find it
      * @param check the type of its check; empty if it has none
-     * @param status passing, critical, pending or unchecked; unknown if the user may not read it
+     * @param status passing, critical, pending, unchecked or invalid; unknown if the user may not read it
      * @param sinceMillis 0 if the check has no state
      * @param current whether the state was written after the last change of the check
      */
     record Instance(
-            String service,
+            InstanceKey key,
             String address,
             boolean published,
             long lease,
@@ -62,10 +64,10 @@ record ServiceKeys(ClientCommand command, String prefix) {
         }
     }
 
-    void put(String keyPrefix, String id, JsonNode value, long lease) {
+    void put(String keyPrefix, String id, String value, long lease) {
         var request = PutRequest.newBuilder()
                 .setKey(bytes(keyPrefix + id))
-                .setValue(ByteString.copyFromUtf8(value.toString()))
+                .setValue(ByteString.copyFromUtf8(value))
                 .setLease(lease);
         command.call(KVGrpc.getPutMethod(), request.build());
     }
@@ -75,25 +77,38 @@ record ServiceKeys(ClientCommand command, String prefix) {
         return ifPermitted(() -> delete(keyPrefix, id)).orElse(false);
     }
 
+    /** Removes the instances that have this id as their id or as their address. Returns whether there were any. */
+    boolean remove(InstanceKey key) {
+        boolean removed = remove(key.path());
+        for (var other : ifPermitted(() -> instances(key.service())).orElse(List.of())) {
+            if (other.address().equals(key.id()) && !other.key().equals(key))
+                removed |= remove(other.key().path());
+        }
+        return removed;
+    }
+
     /**
      * Deletes the check first, so that the leader cannot publish the instance again. The leader deletes the other keys if
      * the user may not. Returns whether anything was registered.
      */
-    boolean remove(String id) {
-        if (!deleteIfPermitted(CHECKS, id)) return delete(prefix, id);
+    private boolean remove(String id) {
+        if (!deleteIfPermitted(CHECK_PREFIX, id)) return delete(prefix, id);
         // The leader needs the status key to recognize the instance key.
-        if (ifPermitted(() -> delete(prefix, id)).isPresent()) deleteIfPermitted(STATUSES, id);
+        if (ifPermitted(() -> delete(prefix, id)).isPresent()) deleteIfPermitted(STATUS_PREFIX, id);
         return true;
     }
 
-    /** Returns the instances whose ids have this prefix, in order. */
-    List<Instance> instances(String idPrefix) {
+    /** Returns the instances of a service in order; of all services if the name is empty. */
+    List<Instance> instances(String service) {
+        var idPrefix = service.isEmpty() ? "" : service + "/";
         var published = read(prefix, idPrefix, true);
-        var checks = ifPermitted(() -> read(CHECKS, idPrefix, true));
-        var statuses = ifPermitted(() -> read(STATUSES, idPrefix, true));
+        var checks = ifPermitted(() -> read(CHECK_PREFIX, idPrefix, true));
+        var statuses = ifPermitted(() -> read(STATUS_PREFIX, idPrefix, true));
         var ids = new TreeSet<>(published.keySet());
         checks.ifPresent(found -> ids.addAll(found.keySet()));
         return ids.stream()
+                .filter(id ->
+                        service.isEmpty() || InstanceKey.parse(id).service().equals(service))
                 .map(id -> join(
                         id,
                         published.get(id),
@@ -105,8 +120,8 @@ record ServiceKeys(ClientCommand command, String prefix) {
 
     /** Returns the state of one check, without reading the instance key. */
     Instance instance(String id) {
-        var check = read(CHECKS, id, false).get(id);
-        return join(id, null, check, read(STATUSES, id, false).get(id), true);
+        var check = read(CHECK_PREFIX, id, false).get(id);
+        return join(id, null, check, read(STATUS_PREFIX, id, false).get(id), true);
     }
 
     private static Instance join(
@@ -120,10 +135,21 @@ record ServiceKeys(ClientCommand command, String prefix) {
                 check != null && status != null && status.getModRevision() > check.getCreateRevision() ? status : null;
         var state = json(own);
         var withoutState = !readable ? "unknown" : check == null ? "unchecked" : "pending";
-        int slash = id.lastIndexOf('/');
+        var key = InstanceKey.parse(id);
+        var address = key.id();
+        if (published != null) {
+            try {
+                if (key.service().isEmpty())
+                    throw new IllegalArgumentException("the key does not end with NAME/ADDRESS");
+                address = InstanceValue.address(published.getValue().toStringUtf8());
+            } catch (IllegalArgumentException e) {
+                var reason = String.valueOf(e.getMessage());
+                return new Instance(key, address, false, published.getLease(), "", "invalid", reason, 0, false);
+            }
+        }
         return new Instance(
-                id.substring(0, Math.max(slash, 0)),
-                id.substring(slash + 1),
+                key,
+                address,
                 published != null,
                 check != null ? check.getLease() : published != null ? published.getLease() : 0,
                 check == null ? "" : json(check).path("type").asText("invalid"),

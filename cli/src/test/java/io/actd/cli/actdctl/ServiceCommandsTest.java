@@ -60,6 +60,17 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void instanceWithAnotherId_isListedAndDeregisteredByItsAddress() {
+        run("put /services/go/node1 {\"Addr\":\"a:1\"}");
+        run("put /services/go/node2 {}");
+        assertTrue(list("go").contains("\"address\":\"a:1\",\"published\":true"));
+        assertEquals(0, run("service deregister go a:1").exitCode());
+        assertEquals(
+                "[{'service':'go','address':'node2','published':false,'status':'invalid','output':'the value has no Addr'}]\n",
+                list("go").replace('"', '\''));
+    }
+
+    @Test
     void ttl_attachesTheInstanceToALease() {
         var lease = run("service register brief a:1 --ttl 1m").out().replaceAll("(?s).* with lease (\\w+)\n", "$1");
         assertTrue(list("brief").contains("\"lease\":\"" + lease + "\""));

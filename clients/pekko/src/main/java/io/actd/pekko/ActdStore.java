@@ -6,6 +6,7 @@ import io.actd.client.Session;
 import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.client.Tls;
+import io.actd.client.recipes.ServiceRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,7 @@ public final class ActdStore implements Extension {
     private final Store store;
     private final String prefix;
     private final Duration sessionTimeout;
+    private final ServiceRegistry services;
     private final LoggingAdapter log;
     private @Nullable CompletableFuture<Session> session; // guarded by this
 
@@ -60,6 +62,12 @@ public final class ActdStore implements Extension {
         if (sessionTimeout.toSeconds() < 1)
             throw invalidSetting("session-timeout", "it must be at least a second", "15s");
         this.store = connect(config);
+        try {
+            this.services = new ServiceRegistry(store, sessionTimeout, config.getString("service-prefix"));
+        } catch (IllegalArgumentException e) {
+            store.close();
+            throw invalidSetting("service-prefix", e.getMessage(), "\"/services/\"");
+        }
         this.log = Logging.getLogger(system, ActdStore.class);
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "actd", this::close);
@@ -116,7 +124,12 @@ public final class ActdStore implements Extension {
         return store;
     }
 
-    /** The prefix of all keys of this application. */
+    /** The service registry under {@code actd.service-prefix}. It ends with the client. */
+    ServiceRegistry services() {
+        return services;
+    }
+
+    /** The prefix of all keys of this application, except those of services. */
     public String prefix() {
         return prefix;
     }

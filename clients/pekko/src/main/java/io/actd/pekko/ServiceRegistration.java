@@ -1,16 +1,19 @@
 package io.actd.pekko;
 
+import com.typesafe.config.Config;
 import io.actd.client.OutcomeUnknownException;
 import io.actd.client.StoreUnavailableException;
 import io.actd.client.internal.Threads;
 import io.actd.client.recipes.EphemeralKey;
-import io.actd.client.recipes.ServiceRegistry;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.discovery.Lookup;
 
 /** Registers a service of this actor system as long as the system runs. */
 public final class ServiceRegistration {
@@ -20,13 +23,15 @@ public final class ServiceRegistration {
 
     /**
      * Registers {@code host:port} under a service's name. Completed when others can find the service. When the actor system shuts
-     * down, the address is removed before the service stops.
+     * down, the address is removed before the service stops. Fails with {@link IllegalArgumentException} if the name
+     * is not a DNS name, or the host or the port is malformed.
      */
     public static CompletionStage<Done> of(ClassicActorSystemProvider system, String service, String host, int port) {
         var store = ActdStore.get(system);
+        var address = (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
         return CompletableFuture.supplyAsync(
                 () -> {
-                    var ephemeralKey = register(store, service, host + ":" + port);
+                    var ephemeralKey = register(store, service, address);
                     CoordinatedShutdown.get(system)
                             .addTask(
                                     CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -37,11 +42,43 @@ public final class ServiceRegistration {
                 Threads::execute);
     }
 
+    /** Like {@link #of}, but only lookups with this port name, and the protocol {@code tcp} or none, find the address. */
+    public static CompletionStage<Done> ofNamedPort(
+            ClassicActorSystemProvider system, String service, String portName, String host, int port) {
+        return of(system, ActdDiscovery.service(Lookup.create(service).withPortName(portName)), host, port);
+    }
+
+    /**
+     * Registers the address of this node's Pekko Management under the name and port name that Cluster Bootstrap is configured
+     * to look up. By default, that is {@code order-service} for the actor system {@code Order_Service}.
+     *
+     * @throws com.typesafe.config.ConfigException.Missing if Cluster Bootstrap is not on the class path
+     */
+    public static CompletionStage<Done> ofContactPoint(ClassicActorSystemProvider system, String host, int port) {
+        var classic = system.classicSystem();
+        var config =
+                classic.settings().config().getConfig("pekko.management.cluster.bootstrap.contact-point-discovery");
+        var name = setting(config, "service-name")
+                .orElse(classic.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        var suffix = setting(config, "service-namespace")
+                .map(namespace -> "." + namespace)
+                .orElse("");
+        var lookup = Lookup.create(setting(config, "effective-name").orElse(name + suffix));
+        lookup = setting(config, "port-name").map(lookup::withPortName).orElse(lookup);
+        lookup = setting(config, "protocol").map(lookup::withProtocol).orElse(lookup);
+        return of(system, ActdDiscovery.service(lookup), host, port);
+    }
+
+    /** A setting of Cluster Bootstrap that is not set is empty, or its own name in angle brackets. */
+    private static Optional<String> setting(Config config, String name) {
+        return Optional.of(config.getString(name)).filter(value -> !value.isBlank() && !value.equals("<" + name + ">"));
+    }
+
     /** Retries while the store is unreachable. */
     private static EphemeralKey register(ActdStore store, String service, String address) {
         while (true) {
             try {
-                return new ServiceRegistry(store.store(), store.sessionTimeout()).register(service, address);
+                return store.services().register(service, address);
             } catch (StoreUnavailableException | OutcomeUnknownException e) {
                 if (store.store().isClosed()) throw e;
                 LockSupport.parkNanos(RETRY_DELAY_NANOS);

@@ -164,6 +164,7 @@ class ClusterJoinIT {
     @ValueSource(
             strings = {
                 "actd.session-timeout = 15",
+                "actd.service-prefix = services",
                 "actd.endpoints = [\"http://db1:99999\"]",
                 "actd.tls = { key = alone.key }"
             })

@@ -9,6 +9,10 @@ final class TestActorSystems {
 
     /** @param more settings of Pekko or actd, in HOCON */
     static ActorSystem start(String endpoints, String more) {
+        return start("orders", endpoints, more);
+    }
+
+    static ActorSystem start(String name, String endpoints, String more) {
         var config = """
                 actd { endpoints = ["%s"], session-timeout = 5s, join.name = orders }
                 pekko {
@@ -27,7 +31,7 @@ final class TestActorSystems {
                 }
                 """.formatted(endpoints.replace(",", "\",\""));
         return ActorSystem.create(
-                "orders",
+                name,
                 ConfigFactory.parseString(more)
                         .withFallback(ConfigFactory.parseString(config))
                         .withFallback(ConfigFactory.load()));

@@ -18,12 +18,21 @@ async function records(prefix) {
 
 const text = field => (typeof field === 'string' ? field : '');
 
+const HOST_NAME = /^(?=.{1,253}\.?$)([\w-]{1,63}\.)*(?!\d+\.?$)[\w-]{1,63}\.?$/;
+const IPV4 = /^((25[0-5]|(2[0-4]|1\d|[1-9])?\d)\.){3}(25[0-5]|(2[0-4]|1\d|[1-9])?\d)$/;
+const isIpv6 = host => /^[\da-f:.]+$/i.test(host) && URL.canParse(`http://[${host}]`);
+
+/** The rule of io.actd.protocol.naming.Address. */
+function isAddress(address) {
+  const [, ipv6 = '', host = '', port = 0] = /^(?:\[(.*)]|([^:]*))(?::(\d*))?$/.exec(address) ?? ['', address];
+  return port <= 65535 && (isIpv6(ipv6) || IPV4.test(host) || HOST_NAME.test(host));
+}
+
 function instance(id, record, check, result) {
-  const { Addr, host, port } = record?.json ?? {};
-  const address = text(Addr) || (text(host) && Number.isInteger(port) ? `${host}:${port}` : text(host));
-  const [tone, label] = !record ? (result?.json.status === 'critical' ? ['bad', 'Critical'] : ['warn', 'Pending'])
-    : !address ? ['warn', 'Invalid record'] : ['good', check ? 'Passing' : 'Registered'];
+  const address = text(Object.entries(record?.json ?? {}).findLast(([name, value]) => /^addr$/i.test(name) && value !== null)?.[1]);
   const slash = id.lastIndexOf('/');
+  const [tone, label] = !record ? (result?.json.status === 'critical' ? ['bad', 'Critical'] : ['warn', 'Pending'])
+    : slash < 1 || !isAddress(address) ? ['warn', 'Invalid record'] : ['good', check ? 'Passing' : 'Registered'];
   const { key, lease } = record ?? check;
   return {
     service: showKey(slash < 0 ? id : id.slice(0, slash)), address: address || showKey(id.slice(slash + 1)), key, lease, tone, label,

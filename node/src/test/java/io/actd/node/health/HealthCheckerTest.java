@@ -99,6 +99,17 @@ class HealthCheckerTest {
     }
 
     @Test
+    void clientPutsACriticalInstance_isWithdrawnBeforeTheNextProbe() {
+        target.status = 503;
+        member.put("/health/checks/" + id, "{'type':'http','interval':'24h'}", 0);
+        member.awaitStatus(id, "critical", "HTTP status 503");
+        for (int i = 0; i < 3; i++) { // the leader may see the first put while it handles its own write
+            member.put("/svc/" + id, "{'Addr':'" + target.address() + "'}", 0);
+            await("no instance", () -> member.list("/svc/").isEmpty());
+        }
+    }
+
+    @Test
     void definitionPutWithAnotherLease_movesItsKeysWithoutAGap() {
         member.define(id, grant());
         member.awaitPassing(id);
@@ -215,9 +226,9 @@ class HealthCheckerTest {
         member.awaitMetric("actd_health_checks\\{status=\"critical\"} 999");
         assertEquals(instance, member.list("/svc/"));
 
-        member.deletePrefix("/health/checks/a/0:");
+        member.deletePrefix("/health/checks/a/h0:");
         member.awaitMetric("actd_health_checks\\{status=\"skipped\"} 0");
-        member.awaitStatus("a/7:125", "critical", "invalid check: not a JSON object");
+        member.awaitStatus("a/h7:125", "critical", "invalid check: not a JSON object");
         assertEquals(instance, member.list("/svc/"));
     }
 
@@ -244,7 +255,7 @@ class HealthCheckerTest {
         for (int batch = 0; batch < 8; batch++) {
             var txn = TxnRequest.newBuilder();
             for (int i = 0; i < 126; i++) {
-                var key = copyFromUtf8("/health/checks/a/" + batch + ":" + i);
+                var key = copyFromUtf8("/health/checks/a/h" + batch + ":" + i);
                 txn.addSuccessBuilder().setRequestPut(PutRequest.newBuilder().setKey(key));
             }
             KVGrpc.newBlockingStub(member.channel()).txn(txn.build());

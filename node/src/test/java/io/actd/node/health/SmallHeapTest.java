@@ -109,9 +109,10 @@ class SmallHeapTest {
     @ValueSource(strings = {"'http','path'", "'grpc','service'"})
     void mostChecksWaitForATlsHandshake_endNoMember(String typeAndField) throws IOException {
         try (var silent = new ServerSocket(0, 2000, InetAddress.getLoopbackAddress())) {
+            var name = ("a".repeat(49) + ".").repeat(5) + "a";
             var definition = "{'type':%s:'/%s','tls':true,'timeout':'20s','target':'127.0.0.1:%d'}";
             putMany(
-                    CHECKS + "a".repeat(500) + "/a:",
+                    CHECKS + name + "/" + name + ":",
                     999,
                     definition.formatted(typeAndField, "x".repeat(3900), silent.getLocalPort()));
 

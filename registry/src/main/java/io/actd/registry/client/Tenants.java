@@ -2,6 +2,7 @@ package io.actd.registry.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import io.actd.protocol.naming.InstanceKey;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +17,7 @@ public record Tenants(List<ByteString> quotaPrefixes) {
     public static final ByteString NONE = ByteString.EMPTY;
 
     /** The prefix of the definitions of health checks. */
-    public static final ByteString CHECKS = ByteString.copyFromUtf8("/health/checks/");
+    public static final ByteString CHECKS = ByteString.copyFromUtf8(InstanceKey.CHECK_PREFIX);
 
     /**
      * Returns the longest prefix of a key that has a quota, or {@link #NONE}. A check writes keys with the id of its

@@ -2,6 +2,7 @@ package io.actd.registry.dns;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.Environment;
+import io.actd.protocol.naming.InstanceKey;
 import io.actd.registry.client.ListWatch;
 import io.actd.registry.client.LocalClient;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.xbill.DNS.Name;
 
 /** Serves the service instances in a member's local store over DNS. Thread-safe. */
 public final class DnsServer {
-    private static final ByteString CHECK_STATE_PREFIX = ByteString.copyFromUtf8("/health/status/");
+    private static final ByteString CHECK_STATE_PREFIX = ByteString.copyFromUtf8(InstanceKey.STATUS_PREFIX);
     private static final int MAX_CONNECTIONS = 256;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 

@@ -3,10 +3,12 @@ package io.actd.registry.dns;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.Splitter;
-import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
+import io.actd.protocol.naming.Address;
+import io.actd.protocol.naming.InstanceKey;
+import io.actd.protocol.naming.InstanceValue;
 import io.actd.registry.dns.Zone.Owner;
 import io.actd.registry.dns.Zone.Rdata;
 import java.io.IOException;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.DNSOutput;
@@ -38,10 +39,7 @@ final class RecordParser {
             .build();
 
     private static final Set<String> FIELDS =
-            Set.of("addr", "host", "port", "priority", "weight", "ttl", "text", "mail", "targetstrip");
-
-    /** The last label is not a number, so that a mistyped IP address is no host name. */
-    private static final Pattern HOST_NAME = Pattern.compile("([\\w-]{1,63}\\.){0,126}(?!\\d+\\.?$)[\\w-]{1,63}\\.?");
+            Set.of("host", "port", "priority", "weight", "ttl", "text", "mail", "targetstrip");
 
     private static final String NOT_AN_OBJECT = "the value is not a JSON object";
     private static final int DEFAULT_PRIORITY = 10;
@@ -73,7 +71,9 @@ final class RecordParser {
 
     /** Returns the SOA and NS records. No secondary server reads the serial and the timers. */
     List<Owner> apex(String nameServer) {
-        var host = host(isAddress(nameServer) || isHostName(nameServer) ? nameServer : "localhost", ttlSeconds);
+        var host = host(
+                Address.isIpAddress(nameServer) || Address.isHostName(nameServer) ? nameServer : "localhost",
+                ttlSeconds);
         var mailbox = name("hostmaster", origin);
         var soa = new SOARecord(origin, DClass.IN, 0, host.name(), mailbox, 1, 3600, 600, 86_400, ttlSeconds);
         var records = List.of(
@@ -84,16 +84,9 @@ final class RecordParser {
 
     /** Reads {@code NAME/ID} with a value of etcd's naming package, such as {@code {"Addr":"10.0.0.7:80"}}. */
     List<Owner> instance(String path, ByteString value) {
-        var text = fields(value).get("addr");
-        if (text == null) throw new IllegalArgumentException("the value has no Addr");
-        HostAndPort address;
-        try {
-            address = HostAndPort.fromString(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("Addr is not HOST:PORT", e);
-        }
-        var host = host(address.getHost(), ttlSeconds);
-        int port = address.getPortOrDefault(0);
+        var address = Address.parse(InstanceValue.address(value.toStringUtf8()));
+        var host = host(address.host(), ttlSeconds);
+        int port = address.port();
         var records = port == 0 ? List.of(host.record()) : List.of(host.record(), srv(host, port, Map.of()));
         return withTarget(List.of(new Owner(serviceName(path), records)), host);
     }
@@ -155,23 +148,15 @@ final class RecordParser {
     }
 
     private Host host(String text, long ttl) {
-        if (isAddress(text)) {
+        if (Address.isIpAddress(text)) {
             var address = InetAddresses.forString(text).getAddress();
             var name = name(HexFormat.of().formatHex(address), addresses);
             return new Host(name, rdata(address.length == 4 ? Type.A : Type.AAAA, ttl, address));
         }
-        if (!isHostName(text)) throw new IllegalArgumentException("the host is neither an IP address nor a host name");
+        if (!Address.isHostName(text))
+            throw new IllegalArgumentException("the host is neither an IP address nor a host name");
         var name = name(text.replaceFirst("\\.$", ""), Name.root);
         return new Host(name, rdata(Type.CNAME, ttl, name.toWireCanonical()));
-    }
-
-    /** A scope such as {@code %eth0} has no meaning on another host. */
-    private static boolean isAddress(String text) {
-        return !text.contains("%") && InetAddresses.isInetAddress(text);
-    }
-
-    private static boolean isHostName(String text) {
-        return HOST_NAME.matcher(text).matches();
     }
 
     private static Rdata srv(Host host, int port, Map<String, String> fields) {
@@ -204,7 +189,7 @@ final class RecordParser {
     }
 
     private Name serviceName(String path) {
-        var name = name(path.substring(0, Math.max(0, path.lastIndexOf('/'))), origin);
+        var name = name(InstanceKey.parse(path).service(), origin);
         if (name.equals(origin)) throw new IllegalArgumentException("the key does not end with NAME/ADDRESS");
         return unreserved(name);
     }

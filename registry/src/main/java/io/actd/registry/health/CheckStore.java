@@ -1,6 +1,5 @@
 package io.actd.registry.health;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -9,8 +8,11 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.protocol.naming.InstanceKey;
+import io.actd.protocol.naming.InstanceValue;
 import io.actd.registry.client.LocalClient;
 import io.actd.registry.client.Tenants;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -22,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  */
 record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
     static final ByteString DEFINITIONS = Tenants.CHECKS;
-    static final ByteString STATUSES = ByteString.copyFromUtf8("/health/status/");
+    static final ByteString STATUSES = ByteString.copyFromUtf8(InstanceKey.STATUS_PREFIX);
 
     /** See {@link LocalClient#get}. */
     KeyValue get(ByteString prefix, ByteString id) {
@@ -63,11 +65,8 @@ record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
         return client.txn(term, txn.build());
     }
 
-    /** The value of etcd's Go package {@code naming}. */
     private static ByteString instanceValue(ByteString id) {
-        var json = JsonNodeFactory.instance.objectNode();
-        json.put("Op", 0).put("Addr", DefinitionParser.address(id)).putNull("Metadata");
-        return ByteString.copyFromUtf8(json.toString());
+        return ByteString.copyFromUtf8(InstanceValue.format(DefinitionParser.address(id), Map.of()));
     }
 
     private static TxnRequest.Builder ifDefinition(ByteString id, long modRevision) {

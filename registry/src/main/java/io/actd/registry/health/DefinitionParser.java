@@ -8,6 +8,8 @@ import com.google.common.base.Ascii;
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.GoDuration;
+import io.actd.protocol.naming.Address;
+import io.actd.protocol.naming.InstanceKey;
 import io.actd.registry.health.Probe.Tls;
 import java.io.IOException;
 import java.net.URI;
@@ -23,8 +25,6 @@ import javax.net.ssl.SNIHostName;
 final class DefinitionParser {
     private static final int MAX_BYTES = 4096;
     private static final int MAX_THRESHOLD = 100;
-    private static final String ADDRESS = "(?:[\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):\\d{1,5}";
-    private static final Pattern ID = Pattern.compile("[\\w.-]+/" + ADDRESS);
     private static final ObjectReader JSON =
             new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     private static final Set<String> FIELDS = Set.of(
@@ -62,13 +62,12 @@ final class DefinitionParser {
 
     /** Returns whether an id names an instance. If it does not, its check must not touch any instance key. */
     static boolean isInstance(ByteString id) {
-        return ID.matcher(id.toStringUtf8()).matches();
+        return InstanceKey.parse(id.toStringUtf8()).isNameAndAddress();
     }
 
     /** Returns the {@code HOST:PORT} of an id. */
     static String address(ByteString id) {
-        var text = id.toStringUtf8();
-        return text.substring(text.indexOf('/') + 1);
+        return InstanceKey.parse(id.toStringUtf8()).id();
     }
 
     private static Definition valid(ByteString id, ByteString value) {
@@ -127,12 +126,7 @@ final class DefinitionParser {
     }
 
     private static HostAndPort target(String text) {
-        try {
-            if (text.matches(ADDRESS) && HostAndPort.fromString(text).getPort() > 0)
-                return HostAndPort.fromString(text);
-        } catch (IllegalArgumentException e) {
-            // reported below
-        }
+        if (Address.isHostAndPort(text)) return HostAndPort.fromString(text);
         throw new IllegalArgumentException("target must be HOST:PORT");
     }
 

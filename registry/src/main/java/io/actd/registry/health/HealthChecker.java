@@ -62,9 +62,6 @@ public final class HealthChecker {
 
     static final int MAX_CHECKS = 1000;
 
-    /** Checks that have a status go first, so that definitions beyond the limit displace none of their tenant, even under a new leader. */
-    private static final List<ByteString> PREFIXES = List.of(CheckStore.STATUSES, CheckStore.DEFINITIONS);
-
     private static final Duration TICK = Duration.ofMillis(100);
 
     private final ActorRef<Command> self;
@@ -171,7 +168,10 @@ public final class HealthChecker {
         if (leadership != null && leadership.store().term() != term) endTerm();
         if (leadership != null || term == 0) return;
         var store = new CheckStore(client, term, servicePrefix);
-        var updates = new ListWatch(client, PREFIXES, true, relist::get).start(update -> {
+        // Checks that have a status go first, so that definitions beyond the limit displace none of their tenant, even
+        // under a new leader.
+        var prefixes = List.of(CheckStore.STATUSES, CheckStore.DEFINITIONS, servicePrefix);
+        var updates = new ListWatch(client, prefixes, true, relist::get).start(update -> {
             var handled = new CompletableFuture<CompletionStage<?>>();
             self.tell(new Updated(store, update, handled));
             return handled.thenCompose(removed -> removed);
@@ -215,6 +215,7 @@ public final class HealthChecker {
             case ListWatch.Changes(var prefix, var changes) -> {
                 for (var change : changes) {
                     if (prefix.equals(CheckStore.DEFINITIONS)) onDefinition(change, store);
+                    else if (prefix.equals(servicePrefix)) onInstance(change);
                     else if (!change.tooLong()) onStatus(change, store);
                 }
             }
@@ -230,6 +231,12 @@ public final class HealthChecker {
         if (change.tooLong()) warnSkipped("NAME/HOST:PORT exceeds " + ListWatch.MAX_ID_BYTES + " bytes");
         else if (change.deleted()) remove(change.id(), store);
         else run(change.id(), change.keyValue(), store);
+    }
+
+    /** A client may register an instance whose check is critical, and the next probe may be hours away. */
+    private void onInstance(ListWatch.Change change) {
+        var check = checks.get(change.id());
+        if (check != null) check.reconcile();
     }
 
     private void onStatus(ListWatch.Change change, CheckStore store) {

@@ -1,17 +1,11 @@
 package io.actd.client.recipes;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import io.actd.client.KeyValue;
+import io.actd.protocol.naming.Address;
+import io.actd.protocol.naming.InstanceValue;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.OptionalInt;
 
 /**
  * A registered address of a service.
@@ -26,43 +20,29 @@ public record ServiceInstance(String address, Map<String, String> metadata) {
         metadata = Map.copyOf(metadata);
     }
 
-    /** Reads a value of etcd's Go package {@code naming}; empty for any other value. */
-    static Optional<ServiceInstance> parse(KeyValue keyValue) {
-        if (!(parseJson(keyValue.asString()) instanceof JsonObject fields)
-                || !(fields.get("Addr") instanceof JsonPrimitive address)
-                || address.getAsString().isEmpty()) return Optional.empty();
-        return Optional.of(new ServiceInstance(address.getAsString(), parseMetadata(fields.get("Metadata"))));
-    }
-
-    private static Map<String, String> parseMetadata(@Nullable JsonElement json) {
-        if (json == null || json.isJsonNull()) return Map.of();
-        if (!(parseJson(text(json)) instanceof JsonObject fields)) return Map.of("", text(json));
-        return fields.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, field -> text(field.getValue())));
-    }
-
-    private static String text(JsonElement json) {
-        return json.isJsonPrimitive() ? json.getAsString() : json.toString();
-    }
-
-    private static JsonElement parseJson(String text) {
-        try {
-            return JsonParser.parseString(text);
-        } catch (JsonParseException e) {
-            return JsonNull.INSTANCE;
-        }
-    }
-
     /**
-     * The value of the instance's key. The metadata is a string that contains a JSON object: the resolver of etcd 3.6
-     * passes it to gRPC-Go, which compares it with {@code ==}, and Go cannot compare maps.
+     * Returns the host of the address. As in a URI, an IPv6 address has brackets.
+     *
+     * @throws IllegalArgumentException if the address is malformed, which one from a {@link ServiceRegistry} never is
      */
-    String toJson() {
-        var fields = new JsonObject();
-        new TreeMap<>(metadata).forEach(fields::addProperty);
-        var json = new JsonObject();
-        json.addProperty("Op", 0);
-        json.addProperty("Addr", address);
-        json.addProperty("Metadata", metadata.isEmpty() ? null : fields.toString());
-        return json.toString();
+    public String host() {
+        var host = Address.parse(address).host();
+        return host.contains(":") ? "[" + host + "]" : host;
+    }
+
+    /** Returns the port; empty if another client has registered only a host. Throws like {@link #host}. */
+    public OptionalInt port() {
+        int port = Address.parse(address).port();
+        return port == 0 ? OptionalInt.empty() : OptionalInt.of(port);
+    }
+
+    /** Returns empty for a value that is not an instance. */
+    static Optional<ServiceInstance> parse(KeyValue keyValue) {
+        var value = keyValue.asString();
+        try {
+            return Optional.of(new ServiceInstance(InstanceValue.address(value), InstanceValue.metadata(value)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -34,17 +34,42 @@ public final class TreeCache implements AutoCloseable {
     private final NavigableMap<Bytes, KeyValue> keyValues = new TreeMap<>(); // guarded by lock
     private final List<Consumer<Change>> listeners = new CopyOnWriteArrayList<>();
     private final Store store;
-    private final Watch watch;
+    private final Keys keys;
+    private Watch watch; // guarded by lock
+    private boolean closed; // guarded by lock
+    private volatile boolean failed;
     private long revision; // guarded by lock
     private volatile boolean current = true;
 
     /** Loads these keys and watches them until the cache is closed. */
     public TreeCache(Store store, Keys keys) {
         this.store = requireNonNull(store, "store");
-        var snapshot = store.getAll(requireNonNull(keys, "keys"));
+        this.keys = requireNonNull(keys, "keys");
+        var snapshot = store.getAll(keys);
         snapshot.keyValues().forEach(keyValue -> keyValues.put(keyValue.key(), keyValue));
         revision = snapshot.revision();
         watch = store.watch(keys, revision + 1, new CacheUpdater());
+    }
+
+    /**
+     * Replaces a watch that has failed permanently, for example while the user had no permission.
+     *
+     * @throws StoreException if the new watch fails too
+     */
+    void resumeIfFailed() {
+        lock.lock();
+        try {
+            if (!failed || closed) return;
+            failed = false;
+            watch.close();
+            watch = store.watch(keys, revision + 1, new CacheUpdater());
+            current = !failed;
+        } catch (RuntimeException e) {
+            failed = true;
+            throw e;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private final class CacheUpdater implements WatchListener {
@@ -87,6 +112,7 @@ public final class TreeCache implements AutoCloseable {
         @Override
         public void onError(StoreException cause) {
             current = false;
+            failed = true;
             WatchListener.super.onError(cause);
         }
     }
@@ -168,7 +194,13 @@ public final class TreeCache implements AutoCloseable {
     /** Stops following the store. */
     @Override
     public void close() {
-        current = false;
-        watch.close();
+        lock.lock();
+        try {
+            closed = true;
+            current = false;
+            watch.close();
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -35,7 +35,7 @@ class CheckedServiceTest {
     }
 
     private static void await(ServiceRegistry registry, List<String> addresses) {
-        Polling.await(addresses.toString(), LONG, () -> Optional.of(registry.addresses("/services/web"))
+        Polling.await(addresses.toString(), LONG, () -> Optional.of(registry.addresses("web"))
                 .filter(addresses::equals));
     }
 }

@@ -496,7 +496,7 @@ class RecipesTest extends ServerTest {
                 assertEquals(List.of("10.0.0.1:80", "10.0.0.2:80"), registry.addresses("billing"));
                 assertEquals(
                         "{\"Op\":0,\"Addr\":\"10.0.0.1:80\",\"Metadata\":null}",
-                        store.get("billing/10.0.0.1:80").orElseThrow().asString());
+                        store.get("/services/billing/10.0.0.1:80").orElseThrow().asString());
             }
             for (int i = 0; i < 2; i++) assertEquals(true, changed.poll(30, TimeUnit.SECONDS));
             assertTrue(registry.addresses("billing").isEmpty());
@@ -635,7 +635,7 @@ class RecipesTest extends ServerTest {
     void serviceSettingsAndElectionShareName_doNotInterfere() throws Exception {
         store.put("same/limit", "50");
         var id = "{\"Addr\":\"candidate:80\"}";
-        try (var registry = new ServiceRegistry(store, LONG);
+        try (var registry = new ServiceRegistry(store, LONG, "");
                 var first = registry.register("same", "10.0.0.1:80");
                 var latch = new LeaderLatch(store, "same", id, LONG)) {
             assertTrue(latch.await(LONG));
@@ -662,9 +662,9 @@ class RecipesTest extends ServerTest {
 
     @Test
     void serviceMetadata_isReadInOwnAndForeignForms() {
-        store.put("meta/a", "{\"Addr\":\"a:1\",\"Metadata\":{\"Addr\":\"x\",\"weight\":3}}");
-        store.put("meta/b", "{\"Addr\":\"b:1\",\"Metadata\":\"blue\"}");
-        store.put("meta/broken", "{\"Addr\":");
+        store.put("/services/meta/a", "{\"Addr\":\"a:1\",\"Metadata\":{\"Addr\":\"x\",\"weight\":3}}");
+        store.put("/services/meta/b", "{\"Addr\":\"b:1\",\"Metadata\":\"blue\"}");
+        store.put("/services/meta/broken", "{\"Addr\":");
         var metadata = Map.of("zone", "z\u00fcrich \"1\"");
         try (var registry = new ServiceRegistry(store, LONG);
                 var own = registry.register("meta", "c:1", metadata)) {
