@@ -150,7 +150,7 @@ class ConsumerIT {
                 .replace("// EXAMPLE", example);
     }
 
-    private static String dependency(String group, String artifact, String version) {
+    static String dependency(String group, String artifact, String version) {
         return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
                 .formatted(group, artifact, version);
     }

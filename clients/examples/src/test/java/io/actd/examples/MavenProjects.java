@@ -36,13 +36,19 @@ final class MavenProjects {
         names.add(name);
         write(name + "/pom.xml", pom(name, """
                 <properties>
-                  <maven.compiler.release>21</maven.compiler.release>
+                  <maven.compiler.release>17</maven.compiler.release>
                   <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
                 </properties>
                 <dependencies>%s</dependencies>
                 <build><plugins>%s</plugins></build>
                 """.formatted(
                 dependencies, plugin("resources") + plugin("compiler") + plugin("surefire") + plugin("dependency"))));
+    }
+
+    void setProperty(String name, String property, String value) throws IOException {
+        var pom = dir.resolve(name).resolve("pom.xml");
+        var element = "<" + property + ">" + value + "</" + property + ">";
+        Files.writeString(pom, Files.readString(pom).replace("<properties>", "<properties>" + element));
     }
 
     private static String pom(String name, String content) {
@@ -170,11 +176,20 @@ final class MavenProjects {
      * @param options of the JVM
      */
     String runMain(String name, String... options) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of(Path.of(JAVA_HOME, "bin", "java").toString()));
+        return runMain(Path.of(JAVA_HOME), name, options);
+    }
+
+    String runMain(Path jdk, String name, String... options) throws IOException, InterruptedException {
+        return run(dir.resolve(name), mainCommand(jdk, name, options));
+    }
+
+    List<String> mainCommand(Path jdk, String name, String... options) throws IOException {
+        var command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
         command.addAll(List.of(JVM_OPTIONS.split(" +")));
         command.addAll(List.of(options));
-        command.addAll(List.of("-cp", "target/classes" + File.pathSeparator + classPath(name), "Main"));
-        return run(dir.resolve(name), command);
+        var classes = dir.resolve(name).resolve("target/classes");
+        command.addAll(List.of("-cp", classes + File.pathSeparator + classPath(name), "Main"));
+        return command;
     }
 
     static String run(Path directory, List<String> command) throws IOException, InterruptedException {
