@@ -1,14 +1,17 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.actdutl.OfflineBackupCommands;
-import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.RetentionPolicy;
+import io.actd.cli.backup.Spool;
+import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,19 +29,21 @@ final class BackupCommands extends CommandGroup {
     @Command(
             name = "run",
             description = {
-                "Saves a snapshot, then records every change until interrupted: run DIR.",
+                "Saves a snapshot, then records every change until interrupted: run LOCATION.",
                 "",
+                "LOCATION is a directory, or s3://BUCKET/PREFIX with the AWS SDK's usual credentials, region and endpoint.",
                 "Resumes where it stopped when restarted. Requires the user root if authentication is enabled."
             },
             footer = {
                 "",
-                "Example:",
+                "Examples:",
                 "  actdctl --endpoints m1:2379,m2:2379,m3:2379 backup run /backup --keep 24h,7d,4w",
+                "  AWS_REGION=eu-west-1 actdctl backup run s3://backups/prod --keep 24h,7d,4w",
                 "",
                 "--keep 24h,7d,4w retains all changes of the last 24 hours, 7 daily snapshots and 4 weekly snapshots."
             })
     static final class Run extends ClientCommand {
-        private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+        private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
 
         @Option(names = "--keep", paramLabel = "RULES", description = "retention policy, e.g. 24h,7d,4w (default: all)")
         String retention = "";
@@ -55,14 +60,55 @@ final class BackupCommands extends CommandGroup {
                 description = "serves /metrics for Prometheus on this address")
         String metricsAddress = "";
 
+        @Option(
+                names = "--upload-every",
+                paramLabel = "DURATION",
+                description = "for s3://, the interval between uploads of changes (default ${DEFAULT-VALUE})")
+        String uploadEvery = "30s";
+
+        @Option(
+                names = "--spool-dir",
+                paramLabel = "DIR",
+                description = "for s3://, where files await their upload (default ~/.local/state/actd/spool)")
+        @Nullable
+        Path spoolDir;
+
+        @Option(
+                names = "--spool-bytes",
+                paramLabel = "SIZE",
+                description =
+                        "for s3://, recording pauses while this much awaits its upload (default ${DEFAULT-VALUE})")
+        String spoolBytes = "1GiB";
+
+        private BackupDestination destination(String location) {
+            var policy = retention.isEmpty() ? null : RetentionPolicy.parse(retention);
+            if (!Backup.isUrl(location)) return new BackupDestination.Local(Path.of(location), policy);
+            var interval = GoText.duration("upload-every", uploadEvery);
+            if (interval.toSeconds() < 1) throw CommandException.badArguments("--upload-every must be at least 1s");
+            long maxBytes = ByteSizes.parse(spoolBytes).orElse(0);
+            if (maxBytes == 0) throw CommandException.badArguments("--spool-bytes " + spoolBytes + ": use e.g. 1GiB");
+            try {
+                var spool =
+                        new Spool(location, spoolDir == null ? defaultSpoolDir() : spoolDir, ClientCommand::printError);
+                return new BackupUploader(spool, interval, maxBytes, policy, ClientCommand::printError);
+            } catch (IOException e) {
+                throw CommandException.error(CommandRunner.reason(e));
+            }
+        }
+
+        private static Path defaultSpoolDir() {
+            var state = System.getenv().getOrDefault("XDG_STATE_HOME", "");
+            return Path.of(
+                    state.isEmpty() ? System.getProperty("user.home") + "/.local/state" : state, "actd", "spool");
+        }
+
         @Override
         int run() {
-            requireArgs(1, 1, "backup run needs one argument: the directory");
+            requireArgs(1, 1, "backup run needs one argument: a directory or s3://BUCKET/PREFIX");
             var recorder = new BackupRecorder(
                     flags().settings(),
-                    new BackupDirectory(Path.of(args.getFirst())),
+                    destination(args.getFirst()),
                     GoText.duration("snapshot-every", snapshotEvery),
-                    retention.isEmpty() ? null : RetentionPolicy.parse(retention),
                     ClientCommand::printError);
             var metrics = metricsAddress.isEmpty() ? null : recorder.metrics().serve(metricsAddress);
             var running = Thread.currentThread();

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.actd.cli.actdutl.SnapshotVerifier;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.BackupSeries;
-import io.actd.cli.backup.RetentionPolicy;
 import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.rpc.RpcClient;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the slow work of a {@link BackupRecorder} on a background thread, one job at a time. The snapshot job saves a
- * snapshot with the server's hash, and applies the retention policy. The compaction job fetches the server's compact
+ * snapshot with the server's hash, and passes it to the destination. The compaction job fetches the server's compact
  * revision. The last step of each job runs on the recorder's thread.
  */
 final class BackupJobs {
@@ -55,9 +54,8 @@ final class BackupJobs {
     private final RpcClient.Settings settings;
     private final BackupDirectory backup;
     private final Duration snapshotEvery;
-    private final @Nullable RetentionPolicy retention;
+    private final BackupDestination destination;
     private final Consumer<String> log;
-    private final BackupMetrics metrics;
     private @Nullable BackupSeries series;
     private long firstRevision;
     private Instant snapshotDue = Instant.MAX;
@@ -68,18 +66,12 @@ final class BackupJobs {
      * @param snapshotEvery zero to take only the first snapshot of each series
      */
     BackupJobs(
-            RpcClient.Settings settings,
-            BackupDirectory backup,
-            Duration snapshotEvery,
-            @Nullable RetentionPolicy retention,
-            Consumer<String> log,
-            BackupMetrics metrics) {
+            RpcClient.Settings settings, BackupDestination destination, Duration snapshotEvery, Consumer<String> log) {
         this.settings = settings;
-        this.backup = backup;
+        this.destination = destination;
+        this.backup = destination.directory();
         this.snapshotEvery = snapshotEvery;
-        this.retention = retention;
         this.log = log;
-        this.metrics = metrics;
     }
 
     /** Starts a new series, which immediately needs a snapshot at or after this revision. */
@@ -105,7 +97,7 @@ final class BackupJobs {
     /** Starts a job that is due, or runs the last step of a finished job. */
     void poll(RecordSink records) throws IOException {
         var now = Instant.now();
-        if (runningJob == null && !now.isBefore(snapshotDue)) {
+        if (runningJob == null && !now.isBefore(snapshotDue) && destination.acceptsSnapshot()) {
             snapshotDue = nextAfter(now);
             var to = Objects.requireNonNull(series);
             begin(() -> snapshot(to, now));
@@ -134,7 +126,7 @@ final class BackupJobs {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             boolean isServer = cause instanceof RpcException;
             var reason = isServer ? cause.getMessage() : CommandRunner.reason(cause);
-            metrics.recordSnapshotFailure();
+            destination.metrics().recordSnapshotFailure();
             log.accept("failed to save a snapshot: " + reason + "; retrying");
             snapshotDue = Instant.now().plus(isServer ? SHORT_RETRY_DELAY : LONG_RETRY_DELAY);
         } catch (InterruptedException e) {
@@ -178,10 +170,10 @@ final class BackupJobs {
             return;
         }
         long bytes = Files.size(backup.tempSnapshot());
-        backup.addSnapshot(to, time, revision);
+        var file = backup.addSnapshot(to, time, revision);
         if (hash != null) records.append(hash);
         log.accept("saved a snapshot of revision " + revision + ", " + ByteSizes.text(bytes));
-        if (retention != null) backup.delete(retention.expiredFiles(backup.series(), Instant.now()));
+        destination.onSnapshot(file);
     }
 
     /**

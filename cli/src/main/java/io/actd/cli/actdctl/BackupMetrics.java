@@ -16,9 +16,9 @@ final class BackupMetrics {
     private final AtomicLong snapshotFailures = new AtomicLong();
     private volatile long progressSeconds;
 
-    /** The recorder has saved changes, or the server's confirmation that there are none. */
-    void recordProgress() {
-        progressSeconds = Instant.now().getEpochSecond();
+    /** The destination has the changes that arrived until this time, or the server's confirmation that there are none. */
+    void recordProgress(Instant time) {
+        progressSeconds = time.getEpochSecond();
     }
 
     void recordSnapshotFailure() {

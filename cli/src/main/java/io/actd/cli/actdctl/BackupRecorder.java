@@ -6,7 +6,6 @@ import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.ChangeRecord;
 import io.actd.cli.backup.ChangeWriter;
-import io.actd.cli.backup.RetentionPolicy;
 import io.actd.cli.backup.RevisionTracker;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.rpc.RpcClient;
@@ -24,6 +23,7 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupRecorder {
     private static final long MAX_FILE_BYTES = 32 << 20;
-    private static final long MAX_FILE_AGE_MILLIS = Duration.ofHours(1).toMillis();
     private static final long FORCE_NANOS = 250_000_000;
     private static final long TICK_NANOS = 200_000_000;
     /**
@@ -64,7 +63,7 @@ final class BackupRecorder {
 
     private final BackupDirectory backup;
     private final Consumer<String> log;
-    private final BackupMetrics metrics = new BackupMetrics();
+    private final BackupDestination destination;
     private final BackupJobs jobs;
     private RpcClient.Settings settings;
     private volatile boolean stopped;
@@ -84,21 +83,17 @@ final class BackupRecorder {
     private boolean inRevision;
     private final Set<Long> knownLeases = new HashSet<>();
 
-    /** @param retention null to keep all files */
     BackupRecorder(
-            RpcClient.Settings settings,
-            BackupDirectory backup,
-            Duration snapshotEvery,
-            @Nullable RetentionPolicy retention,
-            Consumer<String> log) {
+            RpcClient.Settings settings, BackupDestination destination, Duration snapshotEvery, Consumer<String> log) {
         this.settings = settings;
-        this.backup = backup;
+        this.destination = destination;
+        this.backup = destination.directory();
         this.log = log;
-        this.jobs = new BackupJobs(settings, backup, snapshotEvery, retention, log, metrics);
+        this.jobs = new BackupJobs(settings, destination, snapshotEvery, log);
     }
 
     BackupMetrics metrics() {
-        return metrics;
+        return destination.metrics();
     }
 
     /** Makes {@link #run} finish its file and return. Thread-safe. */
@@ -107,15 +102,23 @@ final class BackupRecorder {
     }
 
     /**
-     * Records changes until stopped. Once a watch has been created, it reconnects after server failures.
+     * Records changes until stopped, and closes the destination. Once a watch has been created, it reconnects after server failures.
      *
      * @throws IOException if the directory cannot be written; the changes saved so far remain valid
      */
     void run() throws IOException {
-        try (var lock = backup.lock()) {
+        try (var lock = backup.lock();
+                destination) {
+            destination.prepare(this::fetchClusterId);
             resume();
+            destination.start();
             var lastError = "";
             while (!stopped) {
+                if (!destination.acceptsChanges()) {
+                    finishFile();
+                    pause();
+                    continue;
+                }
                 try (var client = new RpcClient(settings)) {
                     follow(client);
                 } catch (HistoryGapException e) {
@@ -126,6 +129,7 @@ final class BackupRecorder {
                     if (created == null || e.text().contains("permission denied")) throw e;
                     if (!e.text().equals(lastError)) log.accept(e.text() + "; retrying");
                     lastError = e.text();
+                    if (isFileDue()) finishFile(); // the last changes of a lost cluster must be uploaded too
                     settings = settings.rotated();
                     pause();
                 }
@@ -133,6 +137,12 @@ final class BackupRecorder {
             finishFile();
         } finally {
             if (file != null) file.close();
+        }
+    }
+
+    private long fetchClusterId() {
+        try (var client = new RpcClient(settings)) {
+            return currentHeader(client).getClusterId();
         }
     }
 
@@ -151,6 +161,11 @@ final class BackupRecorder {
         var last = all.getLast();
         try (var reader = last.readLast()) {
             if (reader == null) return;
+            if (reader.clusterId() == 0) { // killed while it began this file, which does not say where the backup ends
+                Files.delete(last.changes().getLast().path());
+                resume();
+                return;
+            }
             revisions = reader.revisions();
             var page = reader.lastLogPage();
             entries = page == null ? null : new LogFetcher(page);
@@ -161,11 +176,18 @@ final class BackupRecorder {
         jobs.resume(last);
     }
 
+    private boolean isFileDue() {
+        return file != null
+                && (file.bytes() >= MAX_FILE_BYTES
+                        || now() - fileMillis >= destination.maxFileAge().toMillis());
+    }
+
     private void finishFile() throws IOException {
         if (file == null) return;
-        file.finish(now());
+        var finished = file.finish(now());
         file.close();
         file = null;
+        destination.onChangeFile(finished);
     }
 
     /** The current time in epoch milliseconds. Never decreases, even if the clock is set back. */
@@ -217,7 +239,7 @@ final class BackupRecorder {
         long unforcedNanos = 0;
         boolean unforced = false;
         boolean compared = false;
-        while (!stopped) {
+        while (!stopped && destination.acceptsChanges()) {
             jobs.poll(this::append);
             var response = next(stream, unforced ? 0 : TICK_NANOS);
             // Not every entry has an event.
@@ -272,8 +294,7 @@ final class BackupRecorder {
     private void onResponse(RpcClient client, WatchResponse response) throws IOException, HistoryGapException {
         if (response.getCanceled()) throw canceled(response);
         if (response.getCreated()) created = response;
-        boolean full = file != null && (file.bytes() >= MAX_FILE_BYTES || now() - fileMillis >= MAX_FILE_AGE_MILLIS);
-        if (full && !inRevision) finishFile();
+        if (isFileDue() && !inRevision) finishFile();
         if (file == null) beginFile();
         if (entries == null) saveLeases(client, response);
         else if (response.getEventsCount() > 0) {
@@ -288,7 +309,7 @@ final class BackupRecorder {
         inRevision = response.getFragment();
         append(response);
         // A watch that is created again and again, but delivers nothing, makes no progress.
-        if (!response.getCreated()) metrics.recordProgress();
+        if (!response.getCreated()) destination.onProgress();
     }
 
     private HistoryGapException canceled(WatchResponse response) {
@@ -300,8 +321,8 @@ final class BackupRecorder {
 
     private void requireCluster(long id) {
         if (clusterId != 0 && clusterId != id) {
-            throw CommandException.error(backup.path() + " is the backup of cluster " + Long.toHexString(clusterId)
-                    + ", and this is " + Long.toHexString(id) + ": use another directory");
+            throw CommandException.error(destination + " is the backup of cluster " + Long.toHexString(clusterId)
+                    + ", and this is " + Long.toHexString(id) + ": use another location");
         }
         clusterId = id;
     }
@@ -312,6 +333,13 @@ final class BackupRecorder {
                 Objects.requireNonNull(series), Instant.ofEpochMilli(fileMillis), revisions.lastComplete() + 1);
         if (entries != null) append(entries.position());
         append(Objects.requireNonNull(created));
+        // Without a log, only this change tells the next run whether the cluster was restored.
+        var last = revisions.lastChange();
+        if (entries == null && last != null)
+            append(WatchResponse.newBuilder()
+                    .setHeader(created.getHeader())
+                    .addEvents(last)
+                    .build());
     }
 
     private void append(Message message) throws IOException {

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.actdutl.BackupRangeReader;
-import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
@@ -13,7 +13,6 @@ import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +71,10 @@ final class GetCommand extends ClientCommand {
 
     @Option(
             names = "--backup",
-            paramLabel = "DIR",
-            description = "reads from this directory of \"backup run\" instead of the cluster")
+            paramLabel = "LOCATION",
+            description = "reads from this directory or s3:// URL of \"backup run\" instead of the cluster")
     @Nullable
-    Path backup;
+    String backup;
 
     @Option(
             names = "--series",
@@ -174,13 +173,13 @@ final class GetCommand extends ClientCommand {
         return print(stream ? readStreamed(request) : call(KVGrpc.getRangeMethod(), request));
     }
 
-    private RangeResponse readBackup(Path directory, RangeRequest request) {
+    private RangeResponse readBackup(String location, RangeRequest request) {
         if (request.getKey().isEmpty()) throw CommandException.error(EtcdError.KEY_NOT_PROVIDED.text());
         var time = !at.isEmpty()
                 ? PointInTime.parse("--at", at)
                 : revision > 0 ? new PointInTime.Revision(revision) : null;
-        try {
-            return BackupRangeReader.read(RestorePoint.of(new BackupDirectory(directory), time, series), request);
+        try (var files = Backup.open(location, ClientCommand::printError)) {
+            return BackupRangeReader.read(RestorePoint.of(files, time, series), request);
         } catch (IOException e) {
             throw CommandException.error(CommandRunner.reason(e));
         }

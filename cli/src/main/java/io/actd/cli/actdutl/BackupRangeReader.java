@@ -42,8 +42,9 @@ public final class BackupRangeReader {
     }
 
     private void readSnapshot(RestorePoint point) throws IOException {
-        StoreFile.verifyChecksum(point.snapshot().path(), true);
-        try (var snapshot = StoreFile.open(point.snapshot().path())) {
+        var file = point.series().fetch(point.snapshot());
+        StoreFile.verifyChecksum(file, true);
+        try (var snapshot = StoreFile.open(file)) {
             snapshot.read("reading", (bucket, revision, record) -> {
                 if (bucket != Bucket.KEY) return;
                 var key = ByteString.copyFrom(RevisionRecords.userKey(record));

@@ -1,6 +1,6 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.common.CommandException;
@@ -28,14 +28,13 @@ final class BackupVerifier {
     }
 
     /** Returns a summary, or throws {@link CommandException} if the backup has problems. */
-    String check(BackupDirectory backup) throws IOException {
+    String check(Backup backup) throws IOException {
         var all = backup.series();
-        if (all.isEmpty()) throw CommandException.error(backup.path() + " holds no backup of \"actdctl backup run\"");
+        if (all.isEmpty()) throw CommandException.error(backup + " holds no backup of \"actdctl backup run\"");
         for (var series : all) check(series);
-        if (problems > 0) throw CommandException.error(problems + " problems in " + backup.path());
-        if (snapshots == 0)
-            throw CommandException.error(backup.path() + " has no snapshot yet: nothing can be restored");
-        return backup.path() + " is valid: " + snapshots + " snapshots, " + files + " change files; " + hashes
+        if (problems > 0) throw CommandException.error(problems + " problems in " + backup);
+        if (snapshots == 0) throw CommandException.error(backup + " has no snapshot yet: nothing can be restored");
+        return backup + " is valid: " + snapshots + " snapshots, " + files + " change files; " + hashes
                 + " replayed hashes match the server's";
     }
 
@@ -57,7 +56,7 @@ final class BackupVerifier {
         for (var snapshot : series.snapshots()) {
             snapshots++;
             attempt(snapshot.path().toString(), () -> {
-                long revision = SnapshotVerifier.revision(snapshot.path());
+                long revision = SnapshotVerifier.revision(series.fetch(snapshot));
                 if (revision != snapshot.revision()) throw new IOException("unexpected snapshot revision " + revision);
             });
         }
@@ -96,7 +95,7 @@ final class BackupVerifier {
 
     private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse serverHash) throws IOException {
         // For a revision it has compacted, the server's hash covers records that the snapshot lacks.
-        try (var store = StoreFile.open(snapshot.path())) {
+        try (var store = StoreFile.open(series.fetch(snapshot))) {
             if (store.compactedRevision() > serverHash.getCompactRevision()) return;
         }
         long revision = serverHash.getHashRevision();
@@ -113,7 +112,7 @@ final class BackupVerifier {
     private static void replay(
             BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.RecordConsumer records)
             throws IOException {
-        try (var store = StoreFile.open(snapshot.path())) {
+        try (var store = StoreFile.open(series.fetch(snapshot))) {
             store.file().read("key", records::accept);
         }
         if (snapshot.revision() == to) return;

@@ -49,8 +49,8 @@ final class NewMemberOptions {
                     "marks the bumped revision as compacted, which cancels old watches; required with --bump-revision")
     boolean markCompacted;
 
-    /** Creates the member's data directory, and returns a message for the user. */
-    String restore(Path snapshot, boolean check, Restorer.ChangeSource laterChanges) throws IOException {
+    /** Creates the member's data directory, and returns a message for the user that names the source. */
+    String restore(String source, Path snapshot, boolean check, Restorer.ChangeSource laterChanges) throws IOException {
         if (bumpRevision < 0) throw CommandException.error("--bump-revision must not be negative");
         if (markCompacted != bumpRevision > 0) {
             throw CommandException.badArguments("--mark-compacted required if --revision-bump > 0");
@@ -59,7 +59,7 @@ final class NewMemberOptions {
         var target = dataDir == null ? Path.of(name + ".etcd") : dataDir;
         long revision =
                 new Restorer(snapshot, check, bumpRevision, initialMembers, laterChanges).writeTo(target, walDir);
-        return "restored " + snapshot + " to " + target + ", revision " + revision + "; start it with --name " + name
+        return "restored " + source + " to " + target + ", revision " + revision + "; start it with --name " + name
                 + " --data-dir " + target + (walDir == null ? "" : " --wal-dir " + walDir);
     }
 }

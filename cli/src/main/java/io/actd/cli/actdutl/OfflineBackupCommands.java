@@ -1,6 +1,6 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.common.ByteSizes;
@@ -9,8 +9,6 @@ import io.actd.cli.common.LocalCommand;
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.Table;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands on the directory that {@code actdctl backup run} writes. Both actdctl and actdutl offer them. */
+/** Commands on the backup that {@code actdctl backup run} writes. Both actdctl and actdutl offer them. */
 @Command(
         name = "backup",
         description = "Lists, verifies and restores the backups of \"actdctl backup run\".",
@@ -33,17 +31,19 @@ import picocli.CommandLine.Parameters;
             OfflineBackupCommands.ListCommand.class
         })
 public final class OfflineBackupCommands extends CommandGroup {
-    /** The base class of commands that take a backup directory. */
+    /** The base class of commands that take the location of a backup. */
     abstract static class BackupCommand extends LocalCommand {
-        @Parameters(paramLabel = "DIR", description = "the backup directory")
+        @Parameters(paramLabel = "LOCATION", description = "the backup: a directory, or s3://BUCKET/PREFIX")
         @Nullable
-        Path directory;
+        String location;
 
-        abstract void run(BackupDirectory backup) throws IOException;
+        abstract void run(Backup backup) throws IOException;
 
         @Override
         protected final void run() throws IOException {
-            run(new BackupDirectory(Objects.requireNonNull(directory)));
+            try (var backup = Backup.open(Objects.requireNonNull(location), this::printError)) {
+                run(backup);
+            }
         }
     }
 
@@ -59,7 +59,8 @@ public final class OfflineBackupCommands extends CommandGroup {
                 "",
                 "Examples:",
                 "  actdutl backup restore /backup --data-dir m1.etcd               # the latest saved revision",
-                "  actdutl backup restore /backup --data-dir m1.etcd --at 10:42"
+                "  actdutl backup restore /backup --data-dir m1.etcd --at 10:42",
+                "  actdutl backup restore s3://backups/prod --data-dir m1.etcd"
             })
     public static final class Restore extends BackupCommand {
         @Option(names = "--at", paramLabel = "POINT", description = PointInTime.FORMS)
@@ -77,9 +78,13 @@ public final class OfflineBackupCommands extends CommandGroup {
         NewMemberOptions member = new NewMemberOptions();
 
         @Override
-        void run(BackupDirectory backup) throws IOException {
+        void run(Backup backup) throws IOException {
             var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse("--at", at), series);
-            printError(member.restore(target.snapshot().path(), true, LogReplayer.upTo(target, this::printError)));
+            printError(member.restore(
+                    backup.toString(),
+                    target.series().fetch(target.snapshot()),
+                    true,
+                    LogReplayer.upTo(target, this::printError)));
         }
     }
 
@@ -93,7 +98,7 @@ public final class OfflineBackupCommands extends CommandGroup {
             })
     public static final class Verify extends BackupCommand {
         @Override
-        void run(BackupDirectory backup) throws IOException {
+        void run(Backup backup) throws IOException {
             print(new BackupVerifier(this::printError).check(backup) + "\n");
         }
     }
@@ -128,7 +133,7 @@ public final class OfflineBackupCommands extends CommandGroup {
         }
 
         @Override
-        void run(BackupDirectory backup) throws IOException {
+        void run(Backup backup) throws IOException {
             var spans = new ArrayList<Span>();
             for (var series : backup.series()) add(series, spans);
             var table = new Table("from", "to", "first revision", "last revision", "size", "what", "series");
@@ -148,16 +153,16 @@ public final class OfflineBackupCommands extends CommandGroup {
                     spans.add(following(series, snapshot.time(), revision));
                     return;
                 }
-                long bytes = Files.size(snapshot.path());
+                long bytes = series.backup().bytes(snapshot.path());
                 spans.add(new Span(snapshot.time(), snapshot.time(), revision, revision, bytes, series.name()));
             }
         }
 
         private static Span following(BackupSeries series, Instant from, long revision) throws IOException {
             long bytes = 0;
-            for (var file : series.changes()) bytes += Files.size(file.path());
+            for (var file : series.changes()) bytes += series.backup().bytes(file.path());
             for (var snapshot : series.snapshots()) {
-                if (snapshot.revision() >= revision) bytes += Files.size(snapshot.path());
+                if (snapshot.revision() >= revision) bytes += series.backup().bytes(snapshot.path());
             }
             try (var last = Objects.requireNonNull(series.readLast())) {
                 var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, last.millis()));

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The directory of a backup. The package comment explains the names of its files. */
-public record BackupDirectory(Path path) {
+public record BackupDirectory(Path path) implements Backup {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX").withZone(ZoneOffset.UTC);
     private static final Pattern SERIES = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
@@ -38,21 +38,49 @@ public record BackupDirectory(Path path) {
         throw CommandException.error("another backup is writing to " + path);
     }
 
-    /** Returns all series, oldest first. */
+    @Override
     public List<BackupSeries> series() throws IOException {
         if (!Files.isDirectory(path)) throw CommandException.error(path + ": no such directory");
         var all = new ArrayList<BackupSeries>();
         for (var directory : list(path)) {
             var name = directory.getFileName().toString();
-            if (SERIES.matcher(name).matches()) all.add(read(directory, TIME.parse(name, Instant::from)));
+            if (SERIES.matcher(name).matches()) all.add(parse(this, directory, list(directory)));
         }
         return all;
     }
 
-    private static BackupSeries read(Path directory, Instant startTime) throws IOException {
+    @Override
+    public long bytes(Path file) throws IOException {
+        return Files.size(file);
+    }
+
+    @Override
+    public Path fetch(Path file) {
+        return file;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
+    /** Whether the name is {@code SERIES/FILE}. */
+    static boolean isFileOfSeries(String name) {
+        var parts = name.split("/", -1);
+        return parts.length == 2
+                && SERIES.matcher(parts[0]).matches()
+                && FILE.matcher(parts[1]).matches();
+    }
+
+    /** Describes a series by the names of its directory and its files. */
+    static BackupSeries parse(Backup backup, Path directory, List<Path> files) {
+        var startTime = TIME.parse(directory.getFileName().toString(), Instant::from);
         var snapshots = new ArrayList<SavedSnapshot>();
         var changes = new ArrayList<ChangeFile>();
-        for (var file : list(directory)) {
+        for (var file : files) {
             var name = FILE.matcher(file.getFileName().toString());
             if (!name.matches()) continue;
             var time = TIME.parse(name.group(1), Instant::from);
@@ -63,7 +91,7 @@ public record BackupDirectory(Path path) {
         }
         snapshots.sort(Comparator.comparing(SavedSnapshot::time).thenComparing(SavedSnapshot::revision));
         changes.sort(Comparator.comparing(ChangeFile::time).thenComparing(ChangeFile::firstRevision));
-        return new BackupSeries(directory, startTime, snapshots, changes);
+        return new BackupSeries(backup, directory, startTime, snapshots, changes);
     }
 
     /** Lists a directory sorted by name, which for series is chronological. */
@@ -80,13 +108,17 @@ public record BackupDirectory(Path path) {
         while (Files.exists(path.resolve(TIME.format(startTime)))) startTime = startTime.plusSeconds(1);
         var directory = Files.createDirectory(path.resolve(TIME.format(startTime)));
         sync(path);
-        return new BackupSeries(directory, startTime, List.of(), List.of());
+        return new BackupSeries(this, directory, startTime, List.of(), List.of());
     }
 
     /** Creates a change file in the series. The caller must close the writer. */
     public static ChangeWriter createChangeFile(BackupSeries series, Instant now, long firstRevision)
             throws IOException {
         var time = now.truncatedTo(ChronoUnit.SECONDS);
+        var earlier = parse(series.backup(), series.directory(), list(series.directory()))
+                .changes();
+        if (!earlier.isEmpty() && earlier.getLast().time().isAfter(time))
+            time = earlier.getLast().time();
         var same = "-r" + firstRevision + ".changes";
         // If the server failed immediately, a file without changes already has this name.
         while (Files.exists(series.directory().resolve(TIME.format(time) + same))) time = time.plusSeconds(1);
@@ -99,11 +131,12 @@ public record BackupDirectory(Path path) {
         return path.resolve("snapshot" + ChangeFile.PART);
     }
 
-    /** Renames the complete and durable {@link #tempSnapshot} into the series. */
-    public void addSnapshot(BackupSeries series, Instant time, long revision) throws IOException {
+    /** Renames the complete and durable {@link #tempSnapshot} into the series, and returns its new path. */
+    public Path addSnapshot(BackupSeries series, Instant time, long revision) throws IOException {
         var name = TIME.format(time) + "-r" + revision + ".db";
         Files.move(tempSnapshot(), series.directory().resolve(name), StandardCopyOption.ATOMIC_MOVE);
         sync(series.directory());
+        return series.directory().resolve(name);
     }
 
     /** Recovers after a killed process: deletes its partial snapshot and finishes its change files. */
@@ -128,8 +161,8 @@ public record BackupDirectory(Path path) {
         }
     }
 
-    static void sync(Path directory) throws IOException {
-        try (var opened = FileChannel.open(directory)) {
+    static void sync(Path path) throws IOException {
+        try (var opened = FileChannel.open(path)) {
             opened.force(true);
         }
     }

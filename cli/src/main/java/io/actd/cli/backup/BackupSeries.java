@@ -13,10 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param snapshots oldest first; those before the first change file can only be restored individually
  * @param changes oldest first
  */
-public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
+public record BackupSeries(
+        Backup backup, Path directory, Instant startTime, List<SavedSnapshot> snapshots, List<ChangeFile> changes) {
     /** Returns the name of the directory, e.g. {@code 20261220T104207Z}. */
     public String name() {
         return directory.getFileName().toString();
+    }
+
+    /** Returns the local path of a snapshot, as {@link Backup#fetch} does. */
+    public Path fetch(SavedSnapshot snapshot) throws IOException {
+        return backup.fetch(snapshot.path());
     }
 
     /** Returns the last snapshot at or before this revision, or null. */
@@ -34,14 +40,14 @@ public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot
 
     /** Whether the change files have the server's log entries too. Either all of them begin with a page of the log, or none. */
     public boolean hasLog() throws IOException {
-        try (var reader = new SeriesReader(changes, Long.MAX_VALUE)) {
+        try (var reader = new SeriesReader(backup, changes, Long.MAX_VALUE)) {
             return reader.next((event, sub) -> {}) && reader.lastLogPage() != null;
         }
     }
 
     /** Opens a reader for the changes after a snapshot; it may also return earlier ones. The reader fails at a gap. */
     public SeriesReader changesAfter(SavedSnapshot snapshot) {
-        return new SeriesReader(filesAfter(snapshot), snapshot.revision());
+        return new SeriesReader(backup, filesAfter(snapshot), snapshot.revision());
     }
 
     /** Returns the files that may have what a snapshot lacks. The time matters because not every log entry has a revision. */
@@ -58,6 +64,7 @@ public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot
      */
     public SeriesReader allChanges() {
         return new SeriesReader(
+                backup,
                 changes,
                 snapshots.isEmpty() ? Long.MAX_VALUE : snapshots.getLast().revision());
     }
@@ -68,7 +75,7 @@ public record BackupSeries(Path directory, Instant startTime, List<SavedSnapshot
      */
     public @Nullable SeriesReader readLast() throws IOException {
         if (changes.isEmpty()) return null;
-        var reader = new SeriesReader(changes.getLast());
+        var reader = new SeriesReader(backup, changes.getLast());
         while (reader.next((event, sub) -> {})) {}
         return reader;
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -104,14 +105,15 @@ public final class ChangeWriter implements AutoCloseable {
         channel.force(false);
     }
 
-    /** Appends the end record, syncs and verifies the file, and renames it to its final name. */
-    public void finish(long millis) throws IOException {
+    /** Appends the end record, syncs and verifies the file, and renames it to its final name, which it returns. */
+    public Path finish(long millis) throws IOException {
         append(ChangeRecord.END, millis, null);
         channel.force(true);
         var finished = file.finished();
         readAll(new ChangeFile(file.path(), file.time(), file.firstRevision(), true));
         Files.move(file.path(), finished.path(), StandardCopyOption.ATOMIC_MOVE);
         BackupDirectory.sync(file.path().resolveSibling("."));
+        return finished.path();
     }
 
     @Override

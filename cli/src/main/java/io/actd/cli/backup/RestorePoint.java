@@ -42,8 +42,8 @@ public record RestorePoint(
      * @param seriesName the only series to search; null for all
      * @throws CommandException if the backup does not cover it, or if several series have the revision
      */
-    public static RestorePoint of(
-            BackupDirectory backup, @Nullable PointInTime pointInTime, @Nullable String seriesName) throws IOException {
+    public static RestorePoint of(Backup backup, @Nullable PointInTime pointInTime, @Nullable String seriesName)
+            throws IOException {
         var all = seriesName == null ? backup.series() : List.of(named(backup, seriesName));
         var found =
                 switch (pointInTime) {
@@ -57,16 +57,15 @@ public record RestorePoint(
         if (found != null) return found;
         throw CommandException.error(
                 pointInTime == null
-                        ? backup.path() + " has no snapshot yet"
-                        : "cannot restore that point in time: \"backup list " + backup.path()
-                                + "\" lists the available ones");
+                        ? backup + " has no snapshot yet"
+                        : "cannot restore that point in time: \"backup list " + backup + "\" lists the available ones");
     }
 
-    private static BackupSeries named(BackupDirectory backup, String name) throws IOException {
+    private static BackupSeries named(Backup backup, String name) throws IOException {
         return backup.series().stream()
                 .filter(series -> series.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> CommandException.error(backup.path() + " has no series " + name));
+                .orElseThrow(() -> CommandException.error(backup + " has no series " + name));
     }
 
     private static @Nullable RestorePoint last(List<BackupSeries> all) throws IOException {
@@ -118,15 +117,15 @@ public record RestorePoint(
         return restorable ? new RestorePoint(series, snapshot, revision, time) : null;
     }
 
-    private static BackupSeries seriesAt(BackupDirectory backup, List<BackupSeries> all, Instant time) {
+    private static BackupSeries seriesAt(Backup backup, List<BackupSeries> all, Instant time) {
         return all.stream()
                 .filter(series -> !series.startTime().isAfter(time))
                 .reduce((a, b) -> b)
-                .orElseThrow(() -> CommandException.error(backup.path() + " begins after " + PointInTime.text(time)));
+                .orElseThrow(() -> CommandException.error(backup + " begins after " + PointInTime.text(time)));
     }
 
     /** The revision that the store had at that time, according to the backup. */
-    public static long revisionAt(BackupDirectory backup, Instant time) throws IOException {
+    public static long revisionAt(Backup backup, Instant time) throws IOException {
         return revisionAt(seriesAt(backup, backup.series(), time), time);
     }
 
@@ -140,7 +139,7 @@ public record RestorePoint(
         }
         long revision = files.getLast().firstRevision() - 1;
         long lastMillis = 0;
-        try (var reader = new SeriesReader(files.getLast())) {
+        try (var reader = new SeriesReader(series.backup(), files.getLast())) {
             while (reader.next((event, sub) -> {})) {
                 if (reader.millis() > time.toEpochMilli()) return revision;
                 revision = reader.revisions().lastComplete();

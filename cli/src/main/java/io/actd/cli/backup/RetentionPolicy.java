@@ -39,7 +39,10 @@ public record RetentionPolicy(int hours, int days, int weeks) {
         return new RetentionPolicy(counts[0], counts[1], counts[2]);
     }
 
-    /** The files that may be deleted. The last snapshot and the changes since then are always kept. */
+    /**
+     * The files that may be deleted, in an order that leaves a valid backup after each deletion. The last snapshot and the
+     * changes since then are always kept.
+     */
     public List<Path> expiredFiles(List<BackupSeries> all, Instant now) {
         var from = now.minus(Duration.ofHours(hours));
         var needed = new HashSet<Path>();
@@ -59,7 +62,10 @@ public record RetentionPolicy(int hours, int days, int weeks) {
                 needed);
         var expired = new ArrayList<Path>();
         for (var series : all) {
-            series.changes().forEach(file -> expired.add(file.path()));
+            // The remaining changes must reach back to the last snapshot, so if all expire, the newest goes first.
+            boolean keepsSome = series.changes().stream().anyMatch(file -> needed.contains(file.path()));
+            var changes = keepsSome ? series.changes() : series.changes().reversed();
+            changes.forEach(file -> expired.add(file.path()));
             series.snapshots().forEach(file -> expired.add(file.path()));
         }
         expired.removeAll(needed);

@@ -10,25 +10,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads consecutive change files, holding one record in memory. Not thread-safe. */
 public final class SeriesReader implements AutoCloseable {
+    private final Backup backup;
     private final List<ChangeFile> files;
     private final RevisionTracker revisions;
     private int nextFile;
     private @Nullable ChangeReader file;
     private @Nullable ChangeRecord record;
     private @Nullable ReadLogResponse lastLogPage;
+    private long highestIndex;
     private long clusterId;
 
     /**
      * @param files consecutive files, at least one
      * @param before the revision after which missing changes are an error
      */
-    SeriesReader(List<ChangeFile> files, long before) {
+    SeriesReader(Backup backup, List<ChangeFile> files, long before) {
+        this.backup = backup;
         this.files = files;
         this.revisions = new RevisionTracker(Math.min(before, files.getFirst().firstRevision() - 1));
     }
 
-    SeriesReader(ChangeFile file) {
-        this(List.of(file), Long.MAX_VALUE);
+    SeriesReader(Backup backup, ChangeFile file) {
+        this(backup, List.of(file), Long.MAX_VALUE);
     }
 
     /** Reads the next record, and delivers its events to {@code changes}. Returns false after the last record. */
@@ -39,7 +42,8 @@ public final class SeriesReader implements AutoCloseable {
                 record = next;
                 if (next.message() instanceof WatchResponse response) add(response, changes);
                 if (next.message() instanceof ReadLogResponse page) {
-                    if (lastLogPage != null) requireNoGap(AppliedLog.lastIndex(lastLogPage), page);
+                    if (lastLogPage != null) requireNoGap(highestIndex, page);
+                    highestIndex = Math.max(highestIndex, AppliedLog.lastIndex(page)); // files may overlap
                     lastLogPage = page;
                 }
                 return true;
@@ -48,7 +52,7 @@ public final class SeriesReader implements AutoCloseable {
             close();
             var following = files.get(nextFile++);
             requireNoGapBefore(following);
-            file = new ChangeReader(following);
+            file = new ChangeReader(following.at(backup.fetch(following.path())));
         }
     }
 

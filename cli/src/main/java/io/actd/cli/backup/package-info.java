@@ -1,5 +1,6 @@
 /**
- * Writes, finds and reads the files of {@code actdctl backup run}. This package uses neither servers nor stores.
+ * Writes, finds and reads the files of {@code actdctl backup run}. They are in a directory, or under the same names in
+ * a bucket, which they reach through a {@link io.actd.cli.backup.Spool}. This package uses neither members nor their stores.
  *
  * <pre>
  *   DIR/lock                                    locked by the process that writes

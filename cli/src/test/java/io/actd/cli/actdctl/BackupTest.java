@@ -77,7 +77,7 @@ class BackupTest {
                 "",
                 "",
                 "");
-        recorder = new BackupRecorder(settings, new BackupDirectory(backup()), snapshotEvery, null, log::add);
+        recorder = new BackupRecorder(settings, new BackupDestination.Local(backup(), null), snapshotEvery, log::add);
         // On its own thread, because the server needs the common pool.
         running = new FutureTask<>(() -> {
             recorder.run();
@@ -150,7 +150,7 @@ class BackupTest {
         assertEquals("--metrics-address localhost: expected HOST:PORT", error.getMessage());
     }
 
-    private static String scrape(URI url) {
+    static String scrape(URI url) {
         try (var body = url.toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -163,7 +163,7 @@ class BackupTest {
         running.get(30, TimeUnit.SECONDS);
     }
 
-    private static String actdutl(Object... args) {
+    static String actdutl(Object... args) {
         var out = new StringWriter();
         var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
         int code = CommandRunner.run(
@@ -179,7 +179,7 @@ class BackupTest {
     }
 
     /** All keys with their values, revisions and versions. */
-    private static String keyValues(ActdctlRunner of, long revision) {
+    static String keyValues(ActdctlRunner of, long revision) {
         return of.run("get", "", "--prefix", "-w", "json", "--rev", Long.toString(revision))
                 .out()
                 .replaceFirst(".*?\"kvs\"", "");
@@ -315,6 +315,21 @@ class BackupTest {
         ForgedChanges.replaceValue(backup(), "1", "x");
         var output = actdutl("backup", "verify", backup());
         assertTrue(output.startsWith("1 ") && output.contains("and the server had"), output);
+    }
+
+    @Test
+    void killedWhileBeginningAFile_seriesContinues() throws Exception {
+        save(Duration.ZERO);
+        long saved = put("k", "1");
+        awaitSaved(saved);
+        stopBackup();
+        var files = new BackupDirectory(backup());
+        BackupDirectory.createChangeFile(files.series().getLast(), Instant.now(), saved + 1)
+                .close();
+        save(Duration.ZERO);
+        awaitSaved(put("k", "2"));
+        stopBackup();
+        assertEquals(1, files.series().size());
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class ContinuousBackup implements AutoCloseable {
                 rootPassword,
                 "");
         directory = new BackupDirectory(path);
-        recorder = new BackupRecorder(settings, directory, Duration.ZERO, null, log::add);
+        recorder = new BackupRecorder(settings, new BackupDestination.Local(path, null), Duration.ZERO, log::add);
         running = new FutureTask<>(() -> {
             recorder.run();
             return null;

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +135,38 @@ class ChangeFileTest {
         revisions.add(changes(false, 8), output);
         assertEquals(8, revisions.lastComplete());
         assertEquals("7/0 8/0 8/1 8/2 ", subs.toString());
+    }
+
+    @Test
+    void filesOfOneSecond_sortInTheOrderOfTheirCreation() throws IOException {
+        backup.recoverUnfinished();
+        for (long revision : new long[] {12, 12, 13}) {
+            try (var file = BackupDirectory.createChangeFile(backup.series().getFirst(), BEGUN, revision)) {
+                file.finish(0);
+            }
+        }
+        assertEquals(13, backup.series().getFirst().changes().getLast().firstRevision());
+    }
+
+    @Test
+    void overlappingFilesOfTwoWriters_deliverEachChangeOnce() throws IOException {
+        var series = backup.createSeries(BEGUN.plusSeconds(1));
+        for (var revisions : new long[][] {{7, 8, 9}, {7}, {10}}) {
+            try (var file = BackupDirectory.createChangeFile(series, BEGUN, revisions[0])) {
+                for (long revision : revisions) {
+                    var page = ReadLogResponse.newBuilder().setAfterIndex(revision - 1);
+                    page.addEntriesBuilder();
+                    file.append(new ChangeRecord(0, page.build()));
+                    file.append(new ChangeRecord(0, changes(false, revision)));
+                }
+                file.finish(0);
+            }
+        }
+        var read = new ArrayList<Long>();
+        try (var reader = backup.series().getLast().allChanges()) {
+            while (reader.next((event, sub) -> read.add(event.getKv().getModRevision()))) {}
+        }
+        assertEquals(List.of(7L, 8L, 9L, 10L), read);
     }
 
     @Test

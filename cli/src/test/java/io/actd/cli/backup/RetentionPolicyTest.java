@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetentionPolicyTest {
+    private static final Backup BACKUP = new BackupDirectory(Path.of("unused"));
     private static final Instant MONDAY = Instant.parse("2026-11-30T06:00:00Z");
 
     private static Instant day(double days) {
@@ -29,7 +30,7 @@ class RetentionPolicyTest {
             changes.add(new ChangeFile(Path.of("c" + day), day(day), 100L * day + 1, true));
             changes.add(new ChangeFile(Path.of("c" + day + ".5"), day(day + 0.5), 100L * day + 51, true));
         }
-        return new BackupSeries(Path.of("series" + firstDay), day(firstDay), snapshots, changes);
+        return new BackupSeries(BACKUP, Path.of("series" + firstDay), day(firstDay), snapshots, changes);
     }
 
     private static String kept(String rules, Instant now, BackupSeries... all) {
@@ -61,8 +62,14 @@ class RetentionPolicyTest {
     }
 
     @Test
+    void interruptedDeletion_leavesChangesThatReachBackToASnapshot() {
+        var expired = RetentionPolicy.parse("1h").expiredFiles(List.of(series(4, 5), series(7, 8)), day(8.75));
+        assertEquals("[c5.5, c5, c4.5, c4, s4, s5, c7, c7.5, s7]", expired.toString());
+    }
+
+    @Test
     void lastSnapshot_isAlwaysKept() {
-        var startTime = new BackupSeries(Path.of("new"), day(9), List.of(), List.of());
+        var startTime = new BackupSeries(BACKUP, Path.of("new"), day(9), List.of(), List.of());
         assertEquals("s5", kept("0h", day(30), series(3, 5), startTime));
     }
 
@@ -78,6 +85,8 @@ class RetentionPolicyTest {
                 .map(day -> new ChangeFile(Path.of("c" + day), day(day), 8, true))
                 .toList();
         var snapshots = List.of(new SavedSnapshot(Path.of("s"), day(1.5), 7));
-        assertEquals("s c1 c2 c3", kept("1h", day(4), new BackupSeries(Path.of("idle"), day(0), snapshots, changes)));
+        assertEquals(
+                "s c1 c2 c3",
+                kept("1h", day(4), new BackupSeries(BACKUP, Path.of("idle"), day(0), snapshots, changes)));
     }
 }

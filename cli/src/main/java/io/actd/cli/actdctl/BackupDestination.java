@@ -1,0 +1,83 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.RetentionPolicy;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What becomes of the files that a {@link BackupRecorder} writes. Called on the recorder's thread. */
+interface BackupDestination extends Closeable {
+    /** The directory to which the recorder writes. */
+    BackupDirectory directory();
+
+    BackupMetrics metrics();
+
+    /** The age at which a change file is finished. */
+    Duration maxFileAge();
+
+    /** The recorder has locked the directory, and is about to read where it ends. */
+    default void prepare(LongSupplier clusterId) throws IOException {}
+
+    /** The recorder has finished the files of an earlier run, and is about to write. */
+    default void start() throws IOException {}
+
+    /** The current change file has got changes, or the server's confirmation that there are none. */
+    void onProgress();
+
+    default void onChangeFile(Path finished) throws IOException {}
+
+    void onSnapshot(Path finished) throws IOException;
+
+    /**
+     * Whether there is room for more changes.
+     *
+     * @throws CommandException if the backup cannot continue
+     */
+    default boolean acceptsChanges() {
+        return true;
+    }
+
+    default boolean acceptsSnapshot() {
+        return true;
+    }
+
+    @Override
+    default void close() throws IOException {}
+
+    /**
+     * The files stay in the directory.
+     *
+     * @param retention null to keep all files
+     */
+    record Local(BackupDirectory directory, @Nullable RetentionPolicy retention, BackupMetrics metrics)
+            implements BackupDestination {
+        Local(Path directory, @Nullable RetentionPolicy retention) {
+            this(new BackupDirectory(directory), retention, new BackupMetrics());
+        }
+
+        @Override
+        public Duration maxFileAge() {
+            return Duration.ofHours(1);
+        }
+
+        @Override
+        public void onProgress() {
+            metrics.recordProgress(Instant.now());
+        }
+
+        @Override
+        public void onSnapshot(Path finished) throws IOException {
+            if (retention != null) directory.delete(retention.expiredFiles(directory.series(), Instant.now()));
+        }
+
+        @Override
+        public String toString() {
+            return directory.toString();
+        }
+    }
+}
