@@ -1,0 +1,65 @@
+package io.actd.junit5;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.testkit.Programs;
+import java.io.File;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/** {@link ThreeMembersIT} on OpenJDK 21 for Windows, under Wine, which like Windows refuses to delete an open jar. */
+@Tag("soak")
+class WindowsIT {
+    @Test
+    void threeMembersOnWindows_surviveFaultsAndLeaveNoDirectory(@TempDir Path dir) throws Exception {
+        Programs.require("wine");
+        Programs.require("micromamba");
+        var log = dir.resolve("output");
+        var temporary = Files.createDirectory(dir.resolve("temporary files"));
+        var classPath = "Z:" + System.getProperty("java.class.path").replace(File.pathSeparator, ";Z:");
+        var process = new ProcessBuilder(
+                        "../../testing/windows-java",
+                        "-Xmx1g",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.io.tmpdir=Z:" + temporary,
+                        "-cp",
+                        classPath,
+                        WindowsIT.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            boolean exited = process.waitFor(10, TimeUnit.MINUTES);
+            assertTrue(exited && process.exitValue() == 0, Files.readString(log, StandardCharsets.ISO_8859_1));
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+        try (var left = Files.list(temporary)) {
+            assertEquals(List.of(), left.filter(Files::isDirectory).toList());
+        }
+    }
+
+    public static void main(String[] args) {
+        var listener = new SummaryGeneratingListener();
+        var request = LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectClass(ThreeMembersIT.class));
+        LauncherFactory.create().execute(request.build(), listener);
+        var summary = listener.getSummary();
+        summary.printFailuresTo(new PrintWriter(System.out, true));
+        System.exit(summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0 ? 0 : 1);
+    }
+}
