@@ -46,13 +46,8 @@ public final class ActdDiscovery extends ServiceDiscovery {
         return FutureConverters.asScala(found.orTimeout(timeout.length(), timeout.unit()));
     }
 
-    /** Returns the name that a lookup has in the registry. */
-    static String service(Lookup lookup) {
-        var protocol = lookup.getProtocol().orElse("tcp");
-        return lookup.getPortName()
-                        .map(port -> "_" + port + "._" + protocol + ".")
-                        .orElse("")
-                + lookup.serviceName();
+    private static String service(Lookup lookup) {
+        return ServiceRegistration.name(lookup.serviceName(), lookup.getPortName(), lookup.getProtocol());
     }
 
     private CompletableFuture<List<ResolvedTarget>> read(String service) {

@@ -13,7 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.discovery.Lookup;
 
 /** Registers a service of this actor system as long as the system runs. */
 public final class ServiceRegistration {
@@ -45,7 +44,7 @@ public final class ServiceRegistration {
     /** Like {@link #of}, but only lookups with this port name, and the protocol {@code tcp} or none, find the address. */
     public static CompletionStage<Done> ofNamedPort(
             ClassicActorSystemProvider system, String service, String portName, String host, int port) {
-        return of(system, ActdDiscovery.service(Lookup.create(service).withPortName(portName)), host, port);
+        return of(system, name(service, Optional.of(portName), Optional.empty()), host, port);
     }
 
     /**
@@ -63,10 +62,15 @@ public final class ServiceRegistration {
         var suffix = setting(config, "service-namespace")
                 .map(namespace -> "." + namespace)
                 .orElse("");
-        var lookup = Lookup.create(setting(config, "effective-name").orElse(name + suffix));
-        lookup = setting(config, "port-name").map(lookup::withPortName).orElse(lookup);
-        lookup = setting(config, "protocol").map(lookup::withProtocol).orElse(lookup);
-        return of(system, ActdDiscovery.service(lookup), host, port);
+        var service = setting(config, "effective-name").orElse(name + suffix);
+        return of(system, name(service, setting(config, "port-name"), setting(config, "protocol")), host, port);
+    }
+
+    /** Returns the name in the registry. Takes no {@code Lookup}, because a service that only registers may lack pekko-discovery. */
+    static String name(String service, Optional<String> portName, Optional<String> protocol) {
+        return portName.map(port -> "_" + port + "._" + protocol.orElse("tcp") + ".")
+                        .orElse("")
+                + service;
     }
 
     /** A setting of Cluster Bootstrap that is not set is empty, or its own name in angle brackets. */
