@@ -62,6 +62,7 @@ metadata:
   {{- include "actd.metadata" (list . "backup") | nindent 2 }}
   annotations:
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec: {{- include "actd.claimSpec" $backup.persistence | nindent 2 }}
 {{- end }}
 {{- end }}
