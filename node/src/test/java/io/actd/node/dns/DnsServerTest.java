@@ -133,6 +133,26 @@ class DnsServerTest {
     }
 
     @Test
+    void startBeyondTheMemoryBudget_keepsTheOldestKeys() throws IOException {
+        member.put("/aged/web/0", "{\"Addr\":\"10.0.1.0:80\"}", 0);
+        for (int i = 0; i < 20; i++) member.put("/aged/a/" + i, "{\"Addr\":\"10.0.0." + i + ":80\"}", 0);
+        member.put("/aged/web/0", "{\"Addr\":\"10.0.1.1:80\"}", 0);
+        var budgets = MemoryBudgets.ofHeap(0).withLimit(Budget.DNS, 10_000);
+        var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints(), budgets);
+        var metrics = new CountingMetrics();
+        var address = new InetSocketAddress("127.0.0.1", Ports.free());
+        var settings = new DnsSettings(
+                List.of(address), List.of(), "z", Duration.ZERO, "/aged/", Optional.empty(), 512, List.of());
+        var server = new DnsServer(settings, "localhost", member.local(), environment, () -> true, metrics);
+        try {
+            assertTrue(metrics.counts.contains("memory"));
+            assertEquals(List.of("10.0.1.1"), answers(DnsMember.query(address, "web.z", Type.A)));
+        } finally {
+            server.stop().join();
+        }
+    }
+
+    @Test
     void tenantWithNamesOfManyLabels_displacesNoOtherService() throws IOException {
         var value = "{\"Addr\":\"10.0.0.1:80\"}";
         for (int i = 0; i < 30; i++) member.put("/shared/m/" + i + "/x".repeat(Math.max(0, 20 - i)) + "/0", value, 0);

@@ -14,25 +14,34 @@ import java.util.TreeSet;
  */
 public final class FairShares {
     /** What a key costs its tenant. A later charge has a greater number. */
-    public record Charge(ByteString tenant, ByteString key, long cost, long number) {}
+    public record Charge(ByteString tenant, ByteString key, long cost, long createRevision, long number) {}
+
+    /** By revision, because after a restart the keys arrive in key order. */
+    private static final Comparator<Charge> OLDEST_FIRST =
+            Comparator.comparingLong(Charge::createRevision).thenComparingLong(Charge::number);
 
     private static final class Share {
-        final TreeSet<Charge> charges = new TreeSet<>(Comparator.comparingLong(Charge::number));
+        final TreeSet<Charge> charges = new TreeSet<>(OLDEST_FIRST);
         long used;
     }
 
     /** Of two equal shares the one with the newest key loses, so that a new key displaces none without a gain in fairness. */
     private static final Comparator<Share> BY_USE = Comparator.<Share>comparingLong(share -> share.used)
-            .thenComparingLong(share -> share.charges.last().number());
+            .thenComparing(share -> share.charges.last(), OLDEST_FIRST);
 
     private final Map<ByteString, Share> byTenant = new HashMap<>();
     private final Map<ByteString, Charge> byKey = new HashMap<>();
     private long used;
     private long nextNumber;
 
-    /** Charges a key that is not charged yet. */
+    /** Charges a key that is not charged yet, for a caller whose keys count as newer the later they are charged. */
     public void add(ByteString tenant, ByteString key, long cost) {
-        var charge = new Charge(tenant, key, cost, nextNumber++);
+        add(tenant, key, cost, 0);
+    }
+
+    /** Charges a key that is not charged yet. */
+    public void add(ByteString tenant, ByteString key, long cost, long createRevision) {
+        var charge = new Charge(tenant, key, cost, createRevision, nextNumber++);
         var share = byTenant.computeIfAbsent(tenant, absent -> new Share());
         byKey.put(key, charge);
         share.charges.add(charge);

@@ -64,7 +64,7 @@ final class Zone {
     record Owner(Name name, List<Rdata> records) {}
 
     /** Replaces all that a key publishes. */
-    record Change(ByteString tenant, ByteString key, List<Owner> owners) {}
+    record Change(ByteString tenant, ByteString key, long createRevision, List<Owner> owners) {}
 
     /**
      * The distinct records of one name and type, with the lowest of their TTLs (RFC 2181 §5.2).
@@ -134,7 +134,7 @@ final class Zone {
             if (change.owners().isEmpty()) continue;
             byKey.put(change.key(), change.owners());
             count(change.key(), change.owners(), 1);
-            shares.add(change.tenant(), change.key(), unsharedBytes(change));
+            shares.add(change.tenant(), change.key(), unsharedBytes(change), change.createRevision());
             while (bytes > limitBytes && !byKey.isEmpty()) {
                 var dropped = shares.nextToDrop(limitBytes);
                 remove(dropped.key());

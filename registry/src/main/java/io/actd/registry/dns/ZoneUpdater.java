@@ -82,7 +82,11 @@ final class ZoneUpdater {
     }
 
     private Zone.Change toChange(ByteString prefix, ListWatch.Change change) {
-        return new Zone.Change(tenants.of(prefix, change.id()), prefix.concat(change.id()), parse(prefix, change));
+        return new Zone.Change(
+                tenants.of(prefix, change.id()),
+                prefix.concat(change.id()),
+                change.keyValue().getCreateRevision(),
+                parse(prefix, change));
     }
 
     private List<Owner> parse(ByteString prefix, ListWatch.Change change) {

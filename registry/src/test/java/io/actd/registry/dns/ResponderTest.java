@@ -53,7 +53,7 @@ class ResponderTest {
     }
 
     private void publish(String key, List<Owner> owners) {
-        zone.apply(List.of(new Change(Tenants.NONE, copyFromUtf8(key), owners)), Long.MAX_VALUE);
+        zone.apply(List.of(new Change(Tenants.NONE, copyFromUtf8(key), 1, owners)), Long.MAX_VALUE);
     }
 
     private void register(String service, String... addresses) {
