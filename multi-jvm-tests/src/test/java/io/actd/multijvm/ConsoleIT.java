@@ -231,6 +231,7 @@ class ConsoleIT {
         browser.sees("dialog", "has changed since the preview");
         browser.click("dialog button", "Cancel");
 
+        browser.sees(".timeline li:first-child ins", "7");
         browser.click(".timeline li:nth-child(3) button", "Undo all since");
         browser.click("dialog button", "Change 2 keys");
         browser.seesNo("dialog");
