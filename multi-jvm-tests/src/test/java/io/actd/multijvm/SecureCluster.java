@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Three members with TLS. Each also has a plaintext port for the test's own requests. */
-final class SecureCluster {
+public final class SecureCluster {
     private final Servers servers;
     private final Path directory;
     private final TestCa ca;
     private final List<Integer> securePorts = new ArrayList<>();
 
     /** @param directory for certificates */
-    SecureCluster(Servers servers, Path directory) {
+    public SecureCluster(Servers servers, Path directory) {
         this.servers = servers;
         this.directory = directory;
         this.ca = new TestCa(directory, "ca.crt");
@@ -44,7 +44,7 @@ final class SecureCluster {
                 "--" + prefix + "client-cert-auth");
     }
 
-    List<ServerProcess> start(String... more) {
+    public List<ServerProcess> start(String... more) {
         var configs = new ArrayList<ServerConfig>();
         var urls = new ArrayList<String>();
         for (int i = 1; i <= 3; i++) {
@@ -69,7 +69,7 @@ final class SecureCluster {
     }
 
     /** The URLs of the members for clients with certificates. */
-    List<String> endpoints() {
+    public List<String> endpoints() {
         return securePorts.stream().map(SecureCluster::url).toList();
     }
 

@@ -1,24 +1,27 @@
 package io.actd.multijvm.client;
 
-import java.io.File;
+import io.actd.testkit.Programs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementNotInteractableException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.NoSuchElementException;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
@@ -31,26 +34,43 @@ public final class Browser implements AutoCloseable {
     /** @param downloads the directory for downloaded files */
     public Browser(Path downloads) {
         var options = new ChromeOptions()
-                .setBinary(program("chromium").orElseThrow())
+                .setBinary(Programs.require("chromium").toFile())
                 .addArguments("--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
                 .addArguments("--window-size=1400,900", "--no-proxy-server", "--ignore-certificate-errors")
                 .setExperimentalOption("prefs", Map.of("download.default_directory", downloads.toString()));
         var service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(program("chromedriver").orElseThrow())
+                .usingDriverExecutable(Programs.require("chromedriver").toFile())
                 .build();
         driver = new ChromeDriver(service, options);
     }
 
-    public static boolean isInstalled() {
-        return program("chromium").isPresent() && program("chromedriver").isPresent();
+    /** Skips the calling test if there is no browser. */
+    public static void requireInstalled() {
+        Programs.require("chromium");
+        Programs.require("chromedriver");
     }
 
-    private static Optional<File> program(String name) {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .map(Path::toFile)
-                .findFirst();
+    /** Sets the size of the viewport in CSS pixels, which may be less than a window allows, and waits for the layout. */
+    public void resize(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        script("return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    }
+
+    /** @param scheme {@code light} or {@code dark} */
+    public void preferColorScheme(String scheme) {
+        var feature = Map.of("name", "prefers-color-scheme", "value", scheme);
+        driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of(feature)));
+    }
+
+    /** Saves the viewport as a PNG file. */
+    public void screenshot(Path directory, String name) {
+        try {
+            Files.write(Files.createDirectories(directory).resolve(name), driver.getScreenshotAs(OutputType.BYTES));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public void open(String url) {
@@ -65,6 +85,15 @@ public final class Browser implements AutoCloseable {
 
     public void seesNo(String selector) {
         await("there is no " + selector, () -> texts(selector).isEmpty());
+    }
+
+    /** Waits until the middle of the element is on the screen, and neither covered nor scrolled away. */
+    public void seesWithoutScrolling(String selector) {
+        var isVisible = """
+                const element = document.querySelector(arguments[0]), box = element?.getBoundingClientRect();
+                return element?.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
+                """;
+        await(selector + " is in view", () -> Boolean.TRUE.equals(script(isVisible, selector)));
     }
 
     public List<String> texts(String selector) {
@@ -100,6 +129,12 @@ public final class Browser implements AutoCloseable {
     /** Sends keys to the element that has the focus. */
     public void press(CharSequence... keys) {
         for (var key : keys) driver.switchTo().activeElement().sendKeys(key);
+    }
+
+    /** Presses a key with Ctrl and then types, wherever the focus is, even in a hidden field. */
+    public void pressWithControl(CharSequence key, String thenText) {
+        var actions = new Actions(driver).keyDown(Keys.CONTROL).sendKeys(key).keyUp(Keys.CONTROL);
+        (thenText.isEmpty() ? actions : actions.sendKeys(thenText)).perform();
     }
 
     public Object script(String script, Object... arguments) {

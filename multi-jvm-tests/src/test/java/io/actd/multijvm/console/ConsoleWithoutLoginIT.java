@@ -1,4 +1,4 @@
-package io.actd.multijvm;
+package io.actd.multijvm.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,7 +21,7 @@ class ConsoleWithoutLoginIT {
     @Test
     void memberWithoutAuthentication_needsNoLoginAndLogsItsUrl() throws Exception {
         assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
-        assumeTrue(Browser.isInstalled(), "Chromium is not installed: chromium and chromedriver must be on the PATH");
+        Browser.requireInstalled();
         var member = servers.start();
         assertTrue(Files.readString(member.logFile()).contains("http://" + member.endpoint() + "/ui/"));
         try (var browser = new Browser(servers.newDirectory())) {

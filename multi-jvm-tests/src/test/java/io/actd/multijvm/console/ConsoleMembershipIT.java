@@ -1,4 +1,4 @@
-package io.actd.multijvm;
+package io.actd.multijvm.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -23,7 +23,7 @@ class ConsoleMembershipIT {
     @Test
     void voterIsReplaced_overviewShowsRolesZonesAndReasons() {
         assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
-        assumeTrue(Browser.isInstalled(), "Chromium is not installed: chromium and chromedriver must be on the PATH");
+        Browser.requireInstalled();
         var members = start();
         try (var browser = new Browser(servers.newDirectory())) {
             browser.open("http://" + members.getLast().endpoint());

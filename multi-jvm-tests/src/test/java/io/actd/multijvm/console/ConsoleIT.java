@@ -1,104 +1,31 @@
-package io.actd.multijvm;
+package io.actd.multijvm.console;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.Browser;
 import io.actd.multijvm.server.ServerProcess;
-import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.actd.testkit.InstanceValues;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
-/** Drives the web console in one Chromium: on a follower of three members, over TLS, with authentication enabled. */
+/** Visits each page of the console, also with few permissions, with hostile values and while members fail. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
-class ConsoleIT {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+class ConsoleIT extends ConsoleTestBase {
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
-
-    @RegisterExtension
-    static final Servers servers = new Servers();
-
-    private static List<ServerProcess> members;
-    private static ServerProcess follower;
-    private static String console;
-    private static String rootToken = "";
-    private static String user = "";
-    private static Path files;
-    private static Browser browser;
-
-    @BeforeAll
-    static void start() throws Exception {
-        assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
-        if (!Browser.isInstalled()) return;
-        files = servers.newDirectory();
-        var cluster = new SecureCluster(servers, servers.newDirectory());
-        members = cluster.start(
-                "--client-cert-auth=false", "--trusted-ca-file=", "--bcrypt-cost=4", "--election-timeout=3000");
-        browser = new Browser(files);
-        follower = members.getFirst();
-        if (leader() == follower) follower = members.getLast();
-        console = cluster.endpoints().get(members.indexOf(follower)) + "/ui/";
-        for (var name : List.of("root", "alice")) {
-            call("auth/user/add", "{'name':'%s','password':'secret'}".formatted(name));
-            call("auth/role/add", "{'name':'%s'}".formatted(name));
-            call("auth/user/grant", "{'user':'%s','role':'%s'}".formatted(name, name));
-        }
-        call("auth/role/grant", "{'name':'alice','perm':{'key':'%s','range_end':'%s'}}", "team/", "team0");
-        call("auth/enable", "{}");
-        rootToken = call("auth/authenticate", "{'name':'root','password':'secret'}")
-                .path("token")
-                .asText();
-    }
-
-    /** Not in {@link #start}, so that the report names each skipped test. */
-    @BeforeEach
-    void requireBrowser() {
-        assumeTrue(browser != null, "Chromium is not installed: chromium and chromedriver must be on the PATH");
-    }
-
-    @AfterEach
-    void checkBrowserLog() {
-        if (browser != null) assertEquals(List.of(), browser.errors());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (browser != null) browser.close();
-    }
 
     @Test
     void overview_showsHealthMembersAndCharts() throws Exception {
@@ -372,63 +299,5 @@ class ConsoleIT {
 
         follower.kill9();
         browser.sees("#banner", "does not respond", "Open " + name(victim));
-    }
-
-    private static void open(String page) {
-        open("root", page);
-    }
-
-    /** Follows a link to a page, logged in as the user. */
-    private static void open(String name, String page) {
-        browser.open(console + "#/" + page);
-        if (name.equals(user)) return;
-        if (!user.isEmpty()) browser.click("button", "Log out");
-        browser.type(".login [name=user]", name);
-        browser.type(".login [name=password]", "secret" + Keys.ENTER);
-        browser.sees("nav", "Log out " + name);
-        user = name;
-    }
-
-    private static String name(ServerProcess member) {
-        return "m" + (members.indexOf(member) + 1);
-    }
-
-    private static ServerProcess leader() throws Exception {
-        call("kv/range", "{'key':'%s'}", "ready"); // waits for a leader
-        var status = call("actd/status", "{}");
-        for (var member : status.findValues("member")) {
-            if (member.path("ID").equals(status.path("leader")))
-                return members.get(Integer.parseInt(member.path("name").asText().substring(1)) - 1);
-        }
-        throw new AssertionError("no leader: " + status);
-    }
-
-    private static void put(String key, String value) throws Exception {
-        put(key, value, 0);
-    }
-
-    private static void put(String key, String value, long lease) throws Exception {
-        call("kv/put", "{'key':'%s','value':'%s','lease':'" + lease + "'}", key, value);
-    }
-
-    private static String get(String key) throws Exception {
-        var value = call("kv/range", "{'key':'%s'}", key).at("/kvs/0/value").asText();
-        return new String(Base64.getDecoder().decode(value), ISO_8859_1);
-    }
-
-    /** Calls the gateway as root. The request has single quotes, and a {@code %s} for each of the byte strings. */
-    private static JsonNode call(String path, String json, String... bytes) throws Exception {
-        var body = json.replace('\'', '"')
-                .formatted(Arrays.stream(bytes).map(ConsoleIT::base64).toArray());
-        var request = HttpRequest.newBuilder(URI.create("http://" + follower.endpoint() + "/v3/" + path))
-                .POST(HttpRequest.BodyPublishers.ofString(body));
-        if (!rootToken.isEmpty()) request.header("Authorization", rootToken);
-        var response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        assertEquals(200, response.statusCode(), response.body());
-        return JSON.readTree(response.body());
-    }
-
-    private static String base64(String bytes) {
-        return Base64.getEncoder().encodeToString(bytes.getBytes(ISO_8859_1));
     }
 }
