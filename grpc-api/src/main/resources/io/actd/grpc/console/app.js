@@ -1,5 +1,5 @@
 // The entry point: navigation, login, theme and the banner about the member's state.
-import { html, render, useErrorBoundary } from './lib/preact.js';
+import { html, render, useErrorBoundary, useState } from './lib/preact.js';
 import { login, logout, pollStatus, state } from './api.js';
 import { Empty, ErrorNotice, Icon, currentRoute, go, link, useAction } from './components.js';
 import { Access } from './access.js';
@@ -48,12 +48,14 @@ function Page({ view, parameters }) {
 
 function Navigation({ current }) {
   const { status, statusError, user } = state;
+  const [open, setOpen] = useState(false);
   function switchTheme() {
     localStorage.setItem('actd.theme', NEXT_THEME[theme()]);
     draw();
   }
-  return html`<nav>
+  return html`<nav class=${open ? 'open' : ''} onClick=${event => event.target.closest('a') && setOpen(false)}>
     <a class="brand" href=${link('overview')}><img src="icon.svg" alt="" />actd</a>
+    <button class="menu" aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>Menu</button>
     ${PAGES.map(page => html`
       <a href=${link(page.id)} aria-current=${page === current ? 'page' : null}><${Icon} name=${page.id} />${page.title}</a>`)}
     <footer>

@@ -132,11 +132,18 @@ export const Bar = ({ value = 0, max, tone = '' }) =>
 
 export const KeyLink = ({ name }) => html`<a class="mono" href=${link('keys', { key: name })}>${showKey(name)}</a>`;
 
-/** A column name that starts with # is that of numbers. */
-export const Table = ({ columns, children }) => html`<table>
-  <thead><tr>${columns.map(name => html`<th class=${name[0] === '#' ? 'number' : ''}>${name.replace('#', '')}</th>`)}</tr></thead>
-  <tbody>${children}</tbody>
-</table>`;
+/**
+ * A column name that starts with # is that of numbers. `head` replaces the header cells. On a narrow screen each row is a block under its
+ * first cell, and console.css labels the other cells, up to the twelfth.
+ */
+export function Table({ columns, head, children }) {
+  const names = columns.map(name => name.replace('#', ''));
+  const labels = Object.fromEntries(names.map((name, i) => [`--column-${i + 1}`, JSON.stringify(name)]));
+  return html`<table class="labeled" style=${labels}>
+    <thead><tr>${head ?? names.map((name, i) => html`<th class=${columns[i][0] === '#' ? 'number' : ''}>${name}</th>`)}</tr></thead>
+    <tbody>${children}</tbody>
+  </table>`;
+}
 
 /** Links each folder of a path to that prefix on a page. */
 export function Breadcrumbs({ page, path }) {

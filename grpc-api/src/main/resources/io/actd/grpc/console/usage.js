@@ -49,15 +49,16 @@ function Report({ prefix, sorted }) {
       <div class="columns"><${HotKeys} keys=${hot_keys} /><${Quotas} quotas=${quotas} /></div>`}<//>`;
 }
 
-const Children = ({ prefix, rows, total, quotas, sorted }) => html`<table>
-  <thead><tr>
-    <th>Prefix</th><th>Share</th>
-    ${COLUMNS.map(column => html`<th class="number" aria-sort=${column === sorted ? 'descending' : null}>
-      <a href=${link('usage', { prefix, order: column.order })}>${column.title}</a>
-    </th>`)}
-    <th>Quota</th>
-  </tr></thead>
-  <tbody>${rows.map(row => {
+const sortableHead = (prefix, sorted) => html`
+  <th>Prefix</th><th>Share</th>
+  ${COLUMNS.map(column => html`<th class="number" aria-sort=${column === sorted ? 'descending' : null}>
+    <a href=${link('usage', { prefix, order: column.order })}>${column.title}</a>
+  </th>`)}
+  <th>Quota</th>`;
+
+const Children = ({ prefix, rows, total, quotas, sorted }) => html`
+<${Table} columns=${['Prefix', 'Share', ...COLUMNS.map(({ title }) => title), 'Quota']} head=${sortableHead(prefix, sorted)}>
+  ${rows.map(row => {
     const name = fromBase64(row.prefix);
     return html`<tr>
       <td>${name !== prefix && name.endsWith('/') ? html`<${PrefixLink} prefix=${name} />` : html`<${KeyLink} name=${name} />`}</td>
@@ -65,8 +66,8 @@ const Children = ({ prefix, rows, total, quotas, sorted }) => html`<table>
       ${COLUMNS.map(({ field, format }) => html`<td class="number">${format(row[field])}</td>`)}
       <td>${quotas.has(name) && html`<${QuotaBar} used=${quotas.get(name)} />`}</td>
     </tr>`;
-  })}</tbody>
-</table>
+  })}
+<//>
 ${rows.length === MAX_CHILDREN && html`<p class="pager muted">The top ${MAX_CHILDREN}</p>`}`;
 
 const PrefixLink = ({ prefix }) => html`<a class="mono" href=${link('usage', { prefix })}>${showKey(prefix) || 'All keys'}</a>`;
