@@ -69,12 +69,25 @@ export function Paged({ path, request, field, refresh, children }) {
   const query = useQuery(signal => nextPage(path, { ...request, page_token: tokens.at(-1) }, field, signal), [tokens], refresh);
   return html`<${Loaded} query=${query}>${page => html`
     ${children(page.items, page)}
-    ${(page.next || tokens.length > 0) && html`<div class="pager">
-      <button disabled=${!tokens.length} onClick=${() => setTokens(tokens.slice(0, -1))}>Previous</button>
-      <span class="muted">Page ${tokens.length + 1}</span>
-      <button disabled=${!page.next || page.next === tokens.at(-1)} onClick=${() => setTokens([...tokens, page.next])}>Next</button>
-    </div>`}`}<//>`;
+    <${Pager} index=${tokens.length} hasNext=${page.next && page.next !== tokens.at(-1)}
+      onPrevious=${() => setTokens(tokens.slice(0, -1))} onNext=${() => setTokens([...tokens, page.next])} />`}<//>`;
 }
+
+/** Shows children(items) for one page of an array at a time. */
+export function PagedArray({ items, pageSize, children }) {
+  const [chosen, choose] = useState(0);
+  const last = Math.max(0, Math.ceil(items.length / pageSize) - 1);
+  const index = Math.min(chosen, last);
+  return html`
+    ${children(items.slice(index * pageSize, (index + 1) * pageSize))}
+    <${Pager} index=${index} hasNext=${index < last} onPrevious=${() => choose(index - 1)} onNext=${() => choose(index + 1)} />`;
+}
+
+const Pager = ({ index, hasNext, onPrevious, onNext }) => (hasNext || index > 0) && html`<div class="pager">
+  <button type="button" disabled=${!index} onClick=${onPrevious}>Previous</button>
+  <span class="muted">Page ${index + 1}</span>
+  <button type="button" disabled=${!hasNext} onClick=${onNext}>Next</button>
+</div>`;
 
 /** Returns { run, busy, error } for something that the user starts. */
 export function useAction(action) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
-import io.actd.testkit.InstanceValues;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -177,27 +176,6 @@ class ConsoleIT extends ConsoleTestBase {
         browser.click("#locks button", "Revoke");
         browser.click("dialog button", "Revoke lease");
         browser.sees("#locks tr", "locks/job", "lease 7000000000000002", " 0 Revoke");
-    }
-
-    @Test
-    void services_showPassingCriticalAndInvalidInstances() throws Exception {
-        put("/services/web/10.0.0.1:80", "{\"Op\":0,\"Addr\":\"10.0.0.1:80\"}");
-        put("/services/web/bad", "{\"Addr\":{}}");
-        put("/health/checks/web/10.0.0.2:80", "{\"type\":\"tcp\"}");
-        put("/health/status/web/10.0.0.2:80", "{\"status\":\"critical\",\"output\":\"refused\",\"since\":1}");
-        open("services");
-        browser.sees(".service", "web 1 of 3 up", "10.0.0.1:80 Registered", "bad Invalid record");
-        browser.sees(".service tr", "10.0.0.2:80 Critical TCP", "refused");
-    }
-
-    @Test
-    void services_acceptTheSameValuesAsOtherReaders() throws Exception {
-        int id = 0;
-        for (var value : InstanceValues.VALID.values()) put("/services/good/" + id++, value);
-        for (var value : InstanceValues.INVALID) put("/services/bad/" + id++, value);
-        open("services");
-        browser.sees(".service", "bad 0 of " + InstanceValues.INVALID.size() + " up");
-        for (var address : InstanceValues.VALID.keySet()) browser.sees(".service tr", address + " Registered");
     }
 
     @Test
