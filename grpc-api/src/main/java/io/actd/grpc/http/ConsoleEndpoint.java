@@ -47,6 +47,7 @@ final class ConsoleEndpoint {
             "bytes.js",
             "components.js",
             "editor.js",
+            "folder.js",
             "format.js",
             "history.js",
             "keys.js",

@@ -63,10 +63,10 @@ export function Loaded({ query: { data, error, retry }, children }) {
     ${data !== undefined ? children(data) : !error && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}`;
 }
 
-/** Shows children(items, response) for one page of a paged method at a time. */
-export function Paged({ path, request, field, refresh, children }) {
+/** Shows children(items, response) for one page of a paged method at a time, or of load(token), which returns { items, next }. */
+export function Paged({ path, request, field, load, refresh, children }) {
   const [tokens, setTokens] = useState([]);
-  const query = useQuery(signal => nextPage(path, { ...request, page_token: tokens.at(-1) }, field, signal), [tokens], refresh);
+  const query = useQuery(signal => load?.(tokens.at(-1)) ?? nextPage(path, { ...request, page_token: tokens.at(-1) }, field, signal), [tokens], refresh);
   return html`<${Loaded} query=${query}>${page => html`
     ${children(page.items, page)}
     <${Pager} index=${tokens.length} hasNext=${page.next && page.next !== tokens.at(-1)}

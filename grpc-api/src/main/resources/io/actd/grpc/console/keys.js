@@ -3,14 +3,13 @@ import { html, useMemo } from './lib/preact.js';
 import { read, readablePrefixes, readableRanges, state, write } from './api.js';
 import { fromBase64, parseKey, prefixRange, rangeFields, showKey } from './bytes.js';
 import {
-  Breadcrumbs, Card, Dialog, DialogButton, Empty, KeyLink, LIVE, Loaded, PageHeader, Paged, Table, go, link, useQuery,
+  Breadcrumbs, Card, Dialog, DialogButton, Empty, KeyLink, LIVE, Loaded, PageHeader, Paged, go, link, useQuery,
 } from './components.js';
 import { KeyView, NewKeyDialog } from './editor.js';
-import { count, plural } from './format.js';
+import { KeyList } from './folder.js';
+import { plural } from './format.js';
 import { ExportButton, ImportDialog } from './transfer.js';
 import { Tree } from './tree.js';
-
-const LISTED_KEYS = 50;
 
 export function Keys({ parameters: { key, prefix = '', search, values } }) {
   const folder = key ? key.slice(0, key.lastIndexOf('/') + 1) : prefix;
@@ -56,10 +55,10 @@ const SearchResults = ({ search, values }) => readablePrefixes().map(prefix => h
 function FolderView({ prefix }) {
   const ranges = readableRanges(prefix);
   const query = useQuery(async () => {
-    const pages = await Promise.all(ranges.map(range => read(range, { keys_only: true, limit: LISTED_KEYS })));
-    return { kvs: pages.flatMap(page => page.kvs).slice(0, LISTED_KEYS), total: pages.reduce((sum, page) => sum + Number(page.count ?? 0), 0) };
+    const pages = await Promise.all(ranges.map(range => read(range, { count_only: true })));
+    return pages.reduce((sum, page) => sum + Number(page.count ?? 0), 0);
   }, [], LIVE);
-  const total = query.data?.total;
+  const total = query.data;
   return html`
     <header>
       <${Breadcrumbs} page="keys" path=${prefix} />
@@ -74,13 +73,8 @@ function FolderView({ prefix }) {
           <//>`}<//>`}
       </div>
     </header>
-    <${Loaded} query=${query}>${({ kvs }) => kvs.length ? html`
-      <${Table} columns=${['Key', '#Version', '#Mod revision']}>
-        ${kvs.map(kv => html`<tr>
-          <td><${KeyLink} name=${kv.key} /></td><td class="number">${count(kv.version)}</td><td class="number">${count(kv.mod_revision)}</td>
-        </tr>`)}
-      <//>
-      <p class="pager muted">${total > kvs.length && `The first ${kvs.length} of `}${plural(total, 'key')}</p>`
+    <${Loaded} query=${query}>${() => total
+      ? html`<${KeyList} ranges=${ranges} /><p class="pager muted">${plural(total, 'key')}</p>`
       : html`<${Empty} title="No keys here">${ranges.length ? 'Create one with “New key”, or import a file.' : `The roles of ${state.user.name} allow reading none.`}<//>`}
     <//>`;
 }

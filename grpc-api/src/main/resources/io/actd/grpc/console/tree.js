@@ -1,7 +1,7 @@
 // The key tree. Each open folder asks the server for its children, one page at a time.
-import { html, useEffect, useState } from './lib/preact.js';
+import { html, useEffect, useRef, useState } from './lib/preact.js';
 import { call, read, readableRanges } from './api.js';
-import { fromBase64, prefixOf, showKey } from './bytes.js';
+import { contains, fromBase64, prefixOf, showKey } from './bytes.js';
 import { LIVE, Icon, Loaded, go, useQuery } from './components.js';
 import { count } from './format.js';
 
@@ -9,22 +9,45 @@ const PAGE_SIZE = 100;
 
 /** `selected` is { key } or { prefix }. */
 export function Tree({ selected }) {
+  const tree = useRef();
+  useEffect(() => keepSelectionInView(tree.current.parentElement), [selected.key, selected.prefix]);
   const roots = readableRanges('').map(range => {
     const prefix = prefixOf(range);
     if (prefix === '') return html`<${Children} prefix="" depth=${0} selected=${selected} />`;
     if (prefix !== null) return html`<${Folder} prefix=${prefix} label=${prefix} depth=${0} selected=${selected} alone />`;
     return html`<${Children} prefix="" range=${range} depth=${0} selected=${selected} />`;
   });
-  return html`<div class="tree" role="tree" aria-label="Keys" tabindex="0" onKeyDown=${moveFocus}>${roots}</div>`;
+  return html`<div ref=${tree} class="tree" role="tree" aria-label="Keys" tabindex="0" onKeyDown=${moveFocus}>${roots}</div>`;
 }
 
-async function childrenOfPrefix(prefix, token) {
-  const page = await call('actd/usage', { prefix: btoa(prefix), count_only: true, serializable: true, limit: PAGE_SIZE, page_token: token });
+/** Scrolls the pane to the selected row while folders load, until the user touches the pane or the returned function is called. */
+function keepSelectionInView(pane) {
+  function scroll() {
+    const row = pane.querySelector('[aria-selected=true]')?.getBoundingClientRect();
+    const view = pane.getBoundingClientRect();
+    // scrollIntoView() would also scroll the page.
+    if (row && (row.top < view.top || row.bottom > view.bottom)) pane.scrollTop += row.top - view.top - view.height / 2;
+  }
+  const observer = new MutationObserver(scroll);
+  const aborter = new AbortController();
+  function stop() {
+    observer.disconnect();
+    aborter.abort();
+  }
+  observer.observe(pane, { childList: true, subtree: true });
+  for (const type of ['pointerdown', 'wheel', 'keydown']) pane.addEventListener(type, stop, { passive: true, signal: aborter.signal });
+  scroll();
+  return stop;
+}
+
+/** A page token of Usage is the name of the page's first child (UsageScan), so a page can start at any child. */
+async function childrenOfPrefix(prefix, from = '') {
+  const page = await call('actd/usage', { prefix: btoa(prefix), count_only: true, serializable: true, limit: PAGE_SIZE, page_token: btoa(from) });
   const children = (page.children ?? []).map(child => {
     const name = fromBase64(child.prefix);
     return { name, keys: child.keys, isFolder: name !== prefix && name.endsWith('/') };
   });
-  return { children, next: page.next_page_token };
+  return { children, next: fromBase64(page.next_page_token) };
 }
 
 /** A permission may cover a range that is not a prefix. Its keys are listed without folders. */
@@ -33,9 +56,39 @@ async function childrenOfRange(range, from = range.key) {
   return { children: kvs.map(({ key }) => ({ name: key })), next: more && kvs.at(-1).key + '\0' };
 }
 
-function Children({ prefix, range, token, depth, selected }) {
+/** The name of the child that is selected or contains the selection, if any. */
+function selectedChild(prefix, range, selected) {
+  const path = selected.key ?? selected.prefix;
+  if (range) return contains(range, path) ? path : undefined;
+  return path.startsWith(prefix) ? prefix + path.slice(prefix.length).match(/^[^/]*\/?/)[0] : undefined;
+}
+
+/** Starts at the selected child if that is beyond the loaded pages. */
+function Children({ prefix, range, depth, selected }) {
+  const child = selectedChild(prefix, range, selected);
+  const [start, setStart] = useState();
+  const [following, setFollowing] = useState(true);
+  useEffect(() => {
+    setFollowing(true);
+    if (child < start) setStart(undefined);
+  }, [child]);
+  function showFirst() {
+    setFollowing(false);
+    setStart(undefined);
+  }
+  return html`
+    ${start && html`<${Row} depth=${depth} onClick=${showFirst}><span class="more">Show from the start</span><//>`}
+    <${Page} key=${start ?? ''} ...${{ prefix, range, depth, selected }} token=${start} wanted=${following ? child : undefined} skipTo=${setStart} />`;
+}
+
+function Page(properties) {
+  const { prefix, range, token, depth, selected, wanted, skipTo } = properties;
   const [more, setMore] = useState(false);
   const query = useQuery(() => (range ? childrenOfRange(range, token) : childrenOfPrefix(prefix, token)), [token], LIVE);
+  const isBeyond = Boolean(!more && query.data?.next && wanted >= query.data.next);
+  useEffect(() => {
+    if (isBeyond) skipTo(wanted);
+  }, [isBeyond, wanted]);
   return html`<${Loaded} query=${query}>${({ children, next }) => html`
     ${children.map(({ name, keys, isFolder }) => {
       const label = name.slice(prefix.lastIndexOf('/') + 1) || name;
@@ -47,7 +100,7 @@ function Children({ prefix, range, token, depth, selected }) {
     })}
     ${!children.length && !token && html`<p class="muted">No keys</p>`}
     ${next && (more
-      ? html`<${Children} prefix=${prefix} range=${range} token=${next} depth=${depth} selected=${selected} />`
+      ? html`<${Page} ...${properties} token=${next} />`
       : html`<${Row} depth=${depth} onClick=${() => setMore(true)}><span class="more">Show more</span><//>`)}`}<//>`;
 }
 
