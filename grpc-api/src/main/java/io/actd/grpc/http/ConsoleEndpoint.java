@@ -45,6 +45,7 @@ final class ConsoleEndpoint {
             "api.js",
             "app.js",
             "bytes.js",
+            "code.js",
             "components.js",
             "editor.js",
             "folder.js",
@@ -58,9 +59,14 @@ final class ConsoleEndpoint {
             "tree.js",
             "usage.js",
             "values.js");
+    private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.19/";
     /** The versions are those in the POM. */
     private static final Map<String, String> LIBRARIES = Map.of(
             "lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
+            "lib/codemirror.js", CODEMIRROR + "lib/codemirror.js",
+            "lib/codemirror.css", CODEMIRROR + "lib/codemirror.css",
+            "lib/codemirror-json.js", CODEMIRROR + "mode/javascript/javascript.js",
+            "lib/codemirror-yaml.js", CODEMIRROR + "mode/yaml/yaml.js",
             "lib/uplot.js", "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.esm.js",
             "lib/uplot.css", "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css",
             "lib/diff.js", "/META-INF/resources/webjars/diff/5.1.0/lib/index.mjs");

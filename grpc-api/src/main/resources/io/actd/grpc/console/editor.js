@@ -1,7 +1,8 @@
 // Shows, creates, edits and deletes one key. Every write is a compare-and-set on the mod revision that the user has seen.
-import { html, useLayoutEffect, useMemo, useRef, useState } from './lib/preact.js';
+import { html, useMemo, useState } from './lib/preact.js';
 import { read, write } from './api.js';
 import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './bytes.js';
+import { ValueField, useDraft } from './code.js';
 import { Badge, Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
 import { count, hexId, size } from './format.js';
 import { Diff, Value, describe } from './values.js';
@@ -51,7 +52,7 @@ function Viewer({ kv }) {
     <${Value} bytes=${kv.value} format=${view} />`;
 }
 
-/** A textarea turns all line ends into \n. Text whose line ends could not be restored is edited as hex, like binary data. */
+/** The editor turns all line ends into \n. Text whose line ends could not be restored is edited as hex, like binary data. */
 function codecFor(bytes) {
   const text = asText(bytes);
   const lineEnd = text?.includes('\r\n') ? '\r\n' : '\n';
@@ -64,31 +65,30 @@ function Editor({ current, onClose }) {
   const [{ key }] = useState(current);
   const [base, setBase] = useState(current);
   const codec = useMemo(() => codecFor(current.value), []);
-  const [draft, setDraft] = useState(codec.draft);
-  const area = useRef();
-  useLayoutEffect(() => area.current.focus(), []);
+  const draft = useDraft(key, codec.draft, codec.hex);
   const save = useAction(async () => {
-    const put = { key: btoa(key), value: btoa(codec.encode(draft)), ignore_lease: Boolean(base?.lease) };
+    draft.check();
+    const put = { key: btoa(key), value: btoa(codec.encode(draft.text)), ignore_lease: Boolean(base?.lease) };
     await compareAndSet(key, base?.mod_revision ?? 0, { request_put: put }, 'Not saved: the key has changed since you began to edit.');
     onClose();
   });
   function onKeyDown(event) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) save.run(event);
-    if (event.key === 'Escape' && draft === codec.draft) onClose();
+    if (event.key === 'Escape' && draft.text === codec.draft) onClose();
   }
-  return html`<form class="editor" onSubmit=${save.run}>
+  return html`<form class="editor" onSubmit=${save.run} onKeyDown=${onKeyDown}>
     ${current?.mod_revision !== base?.mod_revision && !save.busy && html`
       <p class="notice warn">
         Somebody has ${current ? 'changed' : 'deleted'} this key meanwhile.
         <button type="button" onClick=${() => setBase(current)}>Keep my version</button>
       </p>
       <${Diff} before=${base?.value} after=${current?.value} />`}
-    <textarea ref=${area} aria-label="Value" rows="18" spellcheck=${false} value=${draft} onInput=${event => setDraft(event.target.value)} onKeyDown=${onKeyDown} />
+    <${ValueField} draft=${draft} autofocus />
     <${ErrorNotice} error=${save.error} />
     <div class="actions">
       <button class="primary" disabled=${save.busy}>Save</button>
       <button type="button" onClick=${onClose}>Cancel</button>
-      <span class="muted">${codec.hex && 'The value is in hex. '}Ctrl+Enter saves, unless somebody else has changed the key.</span>
+      <span class="muted">Ctrl+Enter saves, unless somebody else has changed the key.</span>
     </div>
   </form>`;
 }
@@ -103,13 +103,15 @@ function DeleteDialog({ current, onClose }) {
 
 export function NewKeyDialog({ folder, onClose }) {
   const [name, setName] = useState(showKey(folder));
-  async function create({ value }) {
+  const draft = useDraft(name, '');
+  async function create() {
+    draft.check();
     const key = parseKey(name);
-    await compareAndSet(key, 0, { request_put: { key: btoa(key), value: btoa(utf8(value)) } }, 'This key exists already.');
+    await compareAndSet(key, 0, { request_put: { key: btoa(key), value: btoa(utf8(draft.text)) } }, 'This key exists already.');
     go('keys', { key });
   }
   return html`<${Dialog} title="New key" action="Create" onConfirm=${create} onClose=${onClose}>
     <label>Key<input class="mono" name="key" required value=${name} onInput=${event => setName(event.target.value)} /></label>
-    <label>Value<textarea name="value" rows="8" spellcheck=${false} /></label>
+    <${ValueField} draft=${draft} />
   <//>`;
 }

@@ -20,7 +20,7 @@ export function parseJson(bytes) {
 }
 
 /** Indents by tokens, because JSON.stringify would round large numbers and reorder or drop fields. */
-function indent(json) {
+export function indent(json) {
   let depth = 0;
   const newline = () => '\n' + '  '.repeat(Math.min(depth, 20));
   return json.match(JSON_TOKEN).map(token => {

@@ -79,7 +79,7 @@ class ConsoleIT extends ConsoleTestBase {
         put("edit/a", "first", 1);
         open("keys?key=edit/a");
         browser.click("button", "Edit");
-        browser.type("textarea", "mine");
+        typeValue("mine");
         put("edit/a", "theirs", 1);
         browser.click("button", "Save");
         browser.sees(".editor", "Not saved", "theirs");
@@ -261,7 +261,8 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("#members tr", name(victim), "Follower", "Unreachable");
         open("keys?key=failover");
         browser.click("button", "Edit");
-        browser.type("textarea", "after" + Keys.chord(Keys.CONTROL, Keys.ENTER));
+        typeValue("after");
+        browser.pressWithControl(Keys.ENTER, "");
         browser.sees(".value", "after");
 
         members.stream()

@@ -147,6 +147,12 @@ abstract class ConsoleTestBase {
         browser.sees("nav", "Log out " + name);
     }
 
+    /** Replaces the text in the editor. */
+    static void typeValue(String text) {
+        browser.click(".CodeMirror", "");
+        browser.pressWithControl("a", text);
+    }
+
     /** Checks the open dialog, or else the page: nothing is off the screen, and no text wraps every few characters. */
     static void assertFitsPhone() {
         usePhone();
