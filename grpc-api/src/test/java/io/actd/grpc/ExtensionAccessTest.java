@@ -172,6 +172,17 @@ class ExtensionAccessTest {
     }
 
     @Test
+    void leaseFilter_findsOnlyWhatTheUserMayRead() {
+        for (var text : List.of("0x1", "secret", "ann/shared")) {
+            var request = LeaseListRequest.newBuilder().setFilter(bytes(text)).build();
+            assertEquals(
+                    1, ExtensionGrpc.newBlockingStub(root).leaseList(request).getLeasesCount(), text);
+            assertEquals(
+                    0, ExtensionGrpc.newBlockingStub(ann).leaseList(request).getLeasesCount(), text);
+        }
+    }
+
+    @Test
     void leaseHasManyKeys_renewalAndListNeedAllOfThem() {
         assertEquals(600, renew(10));
         assertEquals(DENIED, errorOf(() -> renew(7)));

@@ -43,6 +43,9 @@ final class ChangesCommand extends ClientCommand {
     @Option(names = "--keys-only", description = "omits the values")
     boolean keysOnly;
 
+    @Option(names = "--by-revision", description = "prints one line for each revision, with counts if it has changed several keys")
+    boolean byRevision;
+
     @Override
     int run() {
         requireArgs(0, 1, "changes takes at most one argument: a prefix");
@@ -52,6 +55,7 @@ final class ChangesCommand extends ClientCommand {
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setNewestFirst(newestFirst)
+                .setByRevision(byRevision)
                 .setKeysOnly(keysOnly);
         if (from != null) request.setAfterRevision(new RevisionResolver(this).resolve("--from", from));
         if (to != null) request.setToRevision(new RevisionResolver(this).resolve("--to", to));
@@ -83,6 +87,12 @@ final class ChangesCommand extends ClientCommand {
         var event = change.getEvent();
         var shown = event.getType() == Event.EventType.DELETE ? event.getPrevKv() : event.getKv();
         var time = change.getUnixMillis() == 0 ? "-" : PointInTime.exactText(change.getUnixMillis());
+        var summary = change.getSummary();
+        if (summary.getCreated() + summary.getUpdated() + summary.getDeleted() > 1) {
+            println(event.getKv().getModRevision() + " " + time + " PREFIX " + GoText.quote(summary.getPrefix()) + " "
+                    + summary.getCreated() + " created, " + summary.getUpdated() + " updated, " + summary.getDeleted() + " deleted");
+            return;
+        }
         println(event.getKv().getModRevision() + " " + time + " " + event.getType() + " " + GoText.quote(shown.getKey())
                 + (keysOnly ? "" : " " + GoText.quote(shown.getValue())));
     }

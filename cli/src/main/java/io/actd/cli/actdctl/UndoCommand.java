@@ -15,17 +15,21 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "undo",
-        description = "Restores all keys with a prefix to an earlier state, atomically: undo PREFIX --to POINT.",
+        description = "Restores all keys with a prefix to an earlier state: undo PREFIX --to POINT.",
         footer = {
             "",
             "Example:",
             "  actdctl undo config/ --to 10:42",
             "",
             "POINT is " + PointInTime.FORMS + ".",
-            "The preview marks current values with - and restored values with +. If a key changes after it, nothing is undone."
+            "The preview marks current values with - and restored values with +.",
+            "An undo is one atomic write, or several if the preview says so. A write fails if its keys have changed since the preview."
         })
 final class UndoCommand extends ClientCommand {
     private static final int MAX_SHOWN_VALUE_BYTES = 200;
+
+    /** One atomic write, and the counts of its preview. */
+    private record Step(UndoRequest request, UndoResponse preview) {}
 
     @Option(names = "--to", paramLabel = "POINT", description = "the revision or time to restore")
     @Nullable
@@ -56,21 +60,76 @@ final class UndoCommand extends ClientCommand {
                 .setRangeEnd(range.end())
                 .setToRevision(revision);
 
-        var preview = call(
-                ExtensionGrpc.getUndoMethod(),
-                request.clone().setDryRun(true).setLimit(limit).build());
+        var steps = new ArrayList<Step>();
+        var preview = plan(request, steps);
         if (!json) printPreview(preview, revision);
-        if (dryRun || changes(preview) == 0) return printFormatted(preview, () -> {}, null);
+        if (steps.size() > 1) {
+            flush();
+            printError("This is too large for one atomic write. It takes " + steps.size()
+                    + " steps, and clients see the states between them.\nIf it is interrupted, " + howToContinue(revision));
+        }
+        if (dryRun || steps.isEmpty()) return printFormatted(preview, () -> {}, null);
         if (!yes) confirm();
-        var result = call(
-                ExtensionGrpc.getUndoMethod(),
-                request.setUnchangedSince(preview.getHeader().getRevision()).build());
+        var result = apply(steps, preview);
         return printFormatted(
                 result,
                 () -> println("Undone at revision " + result.getHeader().getRevision() + ": " + result.getCreated()
                         + " created, " + result.getUpdated() + " updated, " + result.getDeleted() + " deleted"
                         + (result.getSkipped() == 0 ? "" : ", " + result.getSkipped() + " skipped")),
                 null);
+    }
+
+    /** Collects the steps that change something. Returns the sum of all previews, with the events of the first step. */
+    private UndoResponse plan(UndoRequest.Builder range, List<Step> steps) {
+        var total = UndoResponse.newBuilder();
+        var dry = range.clone().setDryRun(true).setSplit(UndoRequest.Split.IF_TOO_LARGE);
+        do {
+            var part = call(ExtensionGrpc.getUndoMethod(), dry.setLimit(steps.isEmpty() ? limit : 1).build());
+            add(total, part);
+            if (steps.isEmpty()) total.addAllEvents(part.getEventsList());
+            var write = range.clone().setKey(dry.getKey()).setUnchangedSince(part.getHeader().getRevision());
+            if (!part.getNextKey().isEmpty()) write.setRangeEnd(part.getNextKey());
+            if (changes(part) > 0) steps.add(new Step(write.build(), part.toBuilder().clearEvents().build()));
+            dry.setKey(part.getNextKey()).setSplit(UndoRequest.Split.ALWAYS);
+        } while (!dry.getKey().isEmpty());
+        // Steps that add keys come last, so that the others make room within a quota.
+        steps.sort(Comparator.comparing(step -> step.preview.getCreated() > step.preview.getDeleted()));
+        return total.build();
+    }
+
+    private UndoResponse apply(List<Step> steps, UndoResponse preview) {
+        var total = UndoResponse.newBuilder().setSkipped(preview.getSkipped());
+        for (int i = 0; i < steps.size(); i++) {
+            var step = steps.get(i);
+            var position = (i + 1) + " of " + steps.size();
+            try {
+                add(total, call(ExtensionGrpc.getUndoMethod(), step.request));
+            } catch (RpcException e) {
+                if (steps.size() == 1) throw e;
+                printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
+                        + " of " + changes(preview) + " keys, and remain in effect.");
+                printError(e.text().equals(EtcdError.COMPACTED.text())
+                        ? "Only a backup can restore the other keys."
+                        : "Once the cause is removed, " + howToContinue(step.request.getToRevision()));
+                throw CommandException.error(e.text().replace(", so nothing was undone", ""));
+            }
+            total.setSkipped(total.getSkipped() - step.preview.getSkipped()); // the result replaces the preview's count
+            if (steps.size() > 1)
+                printError("Step " + position + ": " + changes(total.build()) + " of " + changes(preview) + " keys");
+        }
+        return total.build();
+    }
+
+    private static String howToContinue(long revision) {
+        return "repeat the command with --to " + revision + " to continue, before that revision is compacted.";
+    }
+
+    private static void add(UndoResponse.Builder total, UndoResponse part) {
+        total.setHeader(part.getHeader())
+                .setCreated(total.getCreated() + part.getCreated())
+                .setUpdated(total.getUpdated() + part.getUpdated())
+                .setDeleted(total.getDeleted() + part.getDeleted())
+                .setSkipped(total.getSkipped() + part.getSkipped());
     }
 
     private static long changes(UndoResponse response) {

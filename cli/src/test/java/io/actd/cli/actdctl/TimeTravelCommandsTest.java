@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.cli.common.PointInTime;
 import io.actd.node.Actd;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,5 +104,34 @@ class TimeTravelCommandsTest {
         assertTrue(tool.run("undo", "u/", "--to", time).out().startsWith("Nothing to undo"));
         assertEquals(0, tool.run("undo", "u/", "--to", damaged, "--yes").exitCode());
         assertEquals("u/a\n2\nu/c\n3\n", tool.run("get", "u/", "--prefix").out());
+    }
+
+    @Test
+    void changesByRevision_printOneLineForADeletedPrefix() {
+        damage("r/");
+        tool.run("del", "r/", "--prefix");
+        assertEquals(
+                "PREFIX \"r/\" 0 created, 0 updated, 2 deleted\nPUT \"r/c\" \"3\"\n",
+                tool.run("changes", "r/", "--by-revision", "--newest-first", "--limit", "2")
+                        .out()
+                        .replaceAll("[0-9]+ " + TIME + " ", ""));
+    }
+
+    @Test
+    @Tag("slow")
+    void undoInStepsStoppedByAQuota_isReportedAndContinued() {
+        for (int i = 0; i < 140; i++) tool.runWith("x".repeat(1_000_000), "put", "large/" + i);
+        var time = betweenWrites();
+        tool.run("del", "large/", "--prefix");
+        assertEquals(0, tool.run("quota", "set", "large/", "--max-keys", "40").exitCode());
+        var stopped = tool.run("undo", "large/", "--to", time, "--yes", "--command-timeout=60s");
+        assertEquals(1, stopped.exitCode());
+        for (var text :
+                List.of("It takes 9 steps", "Step 2 of 9: 32 of 140 keys", "Stopped at step 3 of 9", "quota exceeded"))
+            assertTrue(stopped.err().contains(text), stopped.err());
+
+        tool.run("quota", "set", "large/", "--max-keys", "140");
+        var continued = tool.run("undo", "large/", "--to", time, "--yes", "--command-timeout=60s");
+        assertTrue(continued.out().endsWith("108 created, 0 updated, 0 deleted\n"), continued.toString());
     }
 }

@@ -100,6 +100,11 @@ public final class AsyncStore {
         return toStage(rpc.timeTravel().previewUndo(keys, toRevision), Function.identity());
     }
 
+    /** {@link Store#planUndo}. */
+    public CompletionStage<List<UndoStep>> planUndo(Keys keys, long toRevision) {
+        return toStage(rpc.timeTravel().planUndo(keys, toRevision), Function.identity());
+    }
+
     /** {@link Store#undo}. */
     public CompletionStage<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {
         return toStage(rpc.timeTravel().undo(keys, toRevision, unchangedSince), Function.identity());

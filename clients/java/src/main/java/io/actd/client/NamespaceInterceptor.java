@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 final class NamespaceInterceptor implements ClientInterceptor {
     private static final ByteString UNBOUNDED = ProtoConverter.bytes(Keys.all().end());
 
-    private static final Set<String> KEY_FIELDS = Set.of("key", "keys", "range_end", "prefix");
+    private static final Set<String> KEY_FIELDS = Set.of("key", "keys", "next_key", "range_end", "prefix");
 
     private final ByteString prefix;
     private final ByteString prefixEnd;
@@ -53,7 +53,8 @@ final class NamespaceInterceptor implements ClientInterceptor {
                     @Override
                     public void onMessage(A message) {
                         var visible = withoutForeignKeys((Message) message);
-                        super.onMessage((A) mapKeys(visible, (field, key) -> key.substring(prefix.size())));
+                        super.onMessage((A)
+                                mapKeys(visible, (field, key) -> key.isEmpty() ? key : key.substring(prefix.size())));
                     }
                 };
                 super.start(stripping, headers);

@@ -205,6 +205,16 @@ public final class Store implements AutoCloseable {
     }
 
     /**
+     * Previews an undo of any size, as steps to pass to {@link #undo} one by one. There is a single step if one atomic write suffices.
+     * Steps that add keys come last, so that the others make room within a quota. After a failure, plan again to continue. Only actd.
+     *
+     * @throws CompactedException if the revision has been compacted
+     */
+    public List<UndoStep> planUndo(Keys keys, long toRevision) {
+        return await(rpc.timeTravel().planUndo(keys, toRevision));
+    }
+
+    /**
      * Atomically restores these keys to their values at a revision, and deletes those that did not exist then. Only actd.
      *
      * @param unchangedSince the revision of the {@link #previewUndo preview}

@@ -9,6 +9,7 @@ import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -51,6 +52,31 @@ record TimeTravelCalls(ActiveCalls calls) {
     CompletableFuture<UndoResult> previewUndo(Keys keys, long toRevision) {
         var request = undoRequest(keys, toRevision).setDryRun(true).build();
         return calls.call(ExtensionGrpc.getUndoMethod(), request, TimeTravelCalls::result, Idempotency.READ_ONLY);
+    }
+
+    CompletableFuture<List<UndoStep>> planUndo(Keys keys, long toRevision) {
+        return remainingSteps(keys, toRevision, new ArrayList<>());
+    }
+
+    private CompletableFuture<List<UndoStep>> remainingSteps(Keys rest, long toRevision, List<UndoStep> steps) {
+        var request = undoRequest(rest, toRevision)
+                .setDryRun(true)
+                .setLimit(1)
+                .setSplit(steps.isEmpty() ? UndoRequest.Split.IF_TOO_LARGE : UndoRequest.Split.ALWAYS);
+        var call =
+                calls.call(ExtensionGrpc.getUndoMethod(), request.build(), Function.identity(), Idempotency.READ_ONLY);
+        return call.thenCompose(response -> {
+            var preview = result(response.toBuilder().clearEvents().build());
+            if (!response.getNextKey().isEmpty()) {
+                var next = ProtoConverter.bytes(response.getNextKey());
+                steps.add(new UndoStep(new Keys(rest.from(), next), preview));
+                return remainingSteps(new Keys(next, rest.end()), toRevision, steps);
+            }
+            steps.add(new UndoStep(rest, preview));
+            steps.sort(Comparator.comparing(
+                    step -> step.preview().created() > step.preview().deleted()));
+            return CompletableFuture.completedFuture(List.copyOf(steps));
+        });
     }
 
     CompletableFuture<UndoResult> undo(Keys keys, long toRevision, long unchangedSince) {

@@ -139,4 +139,21 @@ class TimeTravelTest {
             assertEquals("etcdserver: mvcc: database space exceeded", failure.getMessage());
         }
     }
+
+    @Test
+    @Tag("slow")
+    void undoTooLargeForOneWrite_isPlannedInStepsWithinTheNamespace() {
+        try (var store = Store.connect(app.settings().withNamespace("app/large/"))) {
+            long then = 0;
+            for (int i = 0; i < 140; i++) then = store.put("k" + i, "x".repeat(1_000_000));
+            store.delete(Op.delete(Keys.all()));
+            var steps = store.planUndo(Keys.all(), then);
+            assertEquals(9, steps.size());
+            long created = 0;
+            for (var step : steps)
+                created +=
+                        store.undo(step.keys(), then, step.preview().revision()).created();
+            assertEquals(140, created);
+        }
+    }
 }

@@ -57,6 +57,7 @@ final class ConsoleEndpoint {
             "services.js",
             "transfer.js",
             "tree.js",
+            "undo.js",
             "usage.js",
             "values.js");
     private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.19/";

@@ -5,6 +5,7 @@ import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './by
 import { ValueField, useDraft } from './code.js';
 import { Badge, Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
 import { count, hexId, size } from './format.js';
+import { UndoHint } from './undo.js';
 import { Diff, Value, describe } from './values.js';
 
 const VIEWS = { JSON: ['JSON', 'Text', 'Binary'], Text: ['Text', 'Binary'], Binary: ['Binary'] };
@@ -94,10 +95,11 @@ function Editor({ current, onClose }) {
 }
 
 function DeleteDialog({ current, onClose }) {
-  const [{ key, mod_revision }] = useState(current);
+  const [{ key, mod_revision, lease }] = useState(current);
   const remove = () => compareAndSet(key, mod_revision, { request_delete_range: { key: btoa(key) } }, 'Not deleted: the key has changed meanwhile.');
   return html`<${Dialog} title="Delete this key?" action="Delete key" danger onConfirm=${remove} onClose=${onClose}>
-    <p>This deletes <b class="mono">${showKey(key)}</b>. You can undo it in History until the next compaction.</p>
+    <p>This deletes <b class="mono">${showKey(key)}</b>.</p>
+    <${UndoHint} leased=${Boolean(lease)} />
   <//>`;
 }
 

@@ -1,18 +1,22 @@
 // What changed, and when? A timeline of a key or a prefix, with undo.
 import { html, useMemo, useState } from './lib/preact.js';
-import { call, decodeKv, readablePrefixes, state, write } from './api.js';
-import { keyRange, parseKey, prefixRange, rangeFields, showKey } from './bytes.js';
-import { Badge, Card, Dialog, Empty, KeyLink, Loaded, PageHeader, Paged, PermittedPrefixes, go, useQuery } from './components.js';
+import { call, decodeKv, readablePrefixes, state } from './api.js';
+import { fromBase64, keyRange, parseKey, prefixOf, prefixRange, rangeFields, showKey } from './bytes.js';
+import { Badge, Card, Empty, KeyLink, Loaded, PageHeader, Paged, PermittedPrefixes, go, useQuery } from './components.js';
 import { count, localTime, plural, time } from './format.js';
+import { UndoDialog, UndoReport, changedKeys } from './undo.js';
 import { Diff } from './values.js';
 
 const PAGE_SIZE = 30;
-const PREVIEW_KEYS = 20;
+const TONES = { Created: 'good', Updated: 'accent', Deleted: 'bad' };
+
+const keyScope = key => ({ name: showKey(key), range: keyRange(key) });
+const prefixScope = prefix => ({ name: prefix ? `${showKey(prefix)}*` : 'all keys', range: prefixRange(prefix) });
 
 /** `from` and `to` are minutes in ISO 8601, and both are included. */
 export function History({ parameters: { key, prefix = readablePrefixes()[0] ?? '', from, to } }) {
   const [searches, setSearches] = useState(0);
-  const scope = key ? { name: showKey(key), range: keyRange(key) } : { name: prefix ? `${showKey(prefix)}*` : 'all keys', range: prefixRange(prefix) };
+  const scope = key ? keyScope(key) : prefixScope(prefix);
   function submit(event) {
     event.preventDefault();
     const { path, exact, ...times } = Object.fromEntries(new FormData(event.target));
@@ -51,54 +55,61 @@ function Timeline({ scope, from, to }) {
     }),
     to_revision: await revisionAt(to),
   }), []);
-  const request = { ...rangeFields(scope.range), ...bounds.data, newest_first: true, limit: PAGE_SIZE, serializable: true };
+  const request = { ...rangeFields(scope.range), ...bounds.data, newest_first: true, by_revision: true, limit: PAGE_SIZE, serializable: true };
   return html`
+    ${!undo && html`<${UndoReport} onContinue=${setUndo} />`}
     <${Loaded} query=${bounds}>${() => html`<${Paged} path="actd/changes" field="changes" request=${request}>${(changes, { compact_revision, next }) => html`
       ${changes.length
-        ? html`<ol class="timeline">${changes.map(change => html`<${Change} change=${change} scope=${scope} onUndo=${setUndo} />`)}</ol>`
+        ? html`<ol class="timeline">${changes.map(change => html`
+          <${Revision} key="${change.event.kv.mod_revision} ${change.event.kv.key}" change=${change} scope=${scope} onUndo=${setUndo} />`)}</ol>`
         : html`<${Card}><${Empty} title="No changes">Nothing was put or deleted here in this period.<//><//>`}
       ${compact_revision > 0 && !next && html`<p class="pager muted">The history before revision ${count(compact_revision)} is compacted.</p>`}`}
     <//>`}<//>
-    ${undo && html`<${UndoDialog} ...${undo} onClose=${() => setUndo(null)} />`}`;
+    ${undo && html`<${UndoDialog} undo=${undo} onClose=${() => setUndo(null)} />`}`;
 }
 
-function Change({ change: { event, unix_millis }, scope, onUndo }) {
-  const [kv, previous] = [event.kv, event.prev_kv].map(decodeKv);
-  const [tone, verb] = event.type === 'DELETE' ? ['bad', 'Deleted'] : kv.version === '1' ? ['good', 'Created'] : ['accent', 'Updated'];
-  const revision = String(BigInt(kv.mod_revision) - 1n);
+/** One entry of the timeline. The changes of a revision that has several are loaded only on request. */
+function Revision({ change: { event, unix_millis, summary = {} }, scope, onUndo }) {
+  const [open, setOpen] = useState(false);
+  const revision = event.kv.mod_revision;
+  const before = String(BigInt(revision) - 1n);
+  const undoButton = (label, target) => html`<button onClick=${() => onUndo({ ...target, revision: before })}>${label}</button>`;
+  const undoAll = scope.range.end && undoButton('Undo all since', scope);
+  const when = html`<time>${unix_millis ? time(unix_millis) : 'Time unknown'}</time>`;
+  if (changedKeys(summary) <= 1) return html`<li class="card"><${Change} event=${event} when=${when} undoButton=${undoButton}>${undoAll}<//></li>`;
+
+  const prefix = fromBase64(summary.prefix);
+  const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
+  const narrower = scope.range.end && folder.length > prefixOf(scope.range).length ? prefixScope(folder) : null;
+  const request = { ...rangeFields((narrower ?? scope).range), after_revision: before, to_revision: revision, limit: PAGE_SIZE, serializable: true };
   return html`<li class="card">
     <header>
-      <time>${unix_millis ? time(unix_millis) : 'Time unknown'}</time>
-      <${Badge} tone=${tone}>${verb}<//>
-      <span class="grow"><${KeyLink} name=${kv.key} /> <span class="muted nowrap">revision ${count(kv.mod_revision)}</span></span>
-      <button onClick=${() => onUndo({ name: showKey(kv.key), range: keyRange(kv.key), revision })}>Undo key</button>
-      ${scope.range.end && html`<button onClick=${() => onUndo({ ...scope, revision })}>Undo all since</button>`}
+      ${when}
+      ${Object.entries(TONES).map(([verb, tone]) => {
+        const keys = summary[verb.toLowerCase()];
+        return keys && html`<${Badge} tone=${tone}>${verb} ${plural(keys, 'key')}<//>`;
+      })}
+      <span class="grow"><span class="mono">${showKey(folder)}</span> <span class="muted nowrap">revision ${count(revision)}</span></span>
+      <button aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>${open ? 'Hide keys' : 'Show keys'}</button>
+      ${narrower && undoButton('Undo folder', narrower)}
+      ${undoAll}
     </header>
-    ${!previous && verb !== 'Created' && html`<pre class="diff"><div class="gap">The previous value is compacted.</div></pre>`}
-    <${Diff} before=${previous?.value} after=${kv.value} />
+    ${open && html`<${Paged} path="actd/changes" field="changes" request=${request}>${changes => changes.map(change => html`
+      <div class="card change" key=${change.event.kv.key}><${Change} event=${change.event} undoButton=${undoButton} /></div>`)}<//>`}
   </li>`;
 }
 
-function UndoDialog({ name, range, revision, onClose }) {
-  const request = { ...rangeFields(range), to_revision: revision };
-  // The preview is never refreshed: the undo must fail if the keys are no longer as the user saw them.
-  const dryRun = useMemo(() => call('actd/undo', { ...request, dry_run: true, limit: PREVIEW_KEYS }), []);
-  const preview = useQuery(() => dryRun, []);
-  const { header, created = 0, updated = 0, deleted = 0, skipped, events = [] } = preview.data ?? {};
-  const total = Number(created) + Number(updated) + Number(deleted);
-  return html`<${Dialog} title="Restore ${name} to revision ${count(revision)}?" action="Change ${plural(total, 'key')}" danger disabled=${!total}
-      onConfirm=${() => write('actd/undo', { ...request, unchanged_since: header.revision })} onClose=${onClose}>
-    <${Loaded} query=${{ ...preview, retry: null }}>${() => html`
-      <p>${total ? `${count(created)} to create, ${count(updated)} to update, ${count(deleted)} to delete, in one atomic write.` : 'There is nothing to change.'}</p>
-      ${skipped && html`<p class="notice warn">${plural(skipped, 'key')} cannot be restored, because the lease is gone.</p>`}
-      ${events.map(event => {
-        const [kv, current] = [event.kv, event.prev_kv].map(decodeKv);
-        const [tone, verb] = event.type === 'DELETE' ? ['bad', 'Delete'] : current ? ['accent', 'Update'] : ['good', 'Create'];
-        return html`<div class="card">
-          <header><${Badge} tone=${tone}>${verb}<//><span class="mono grow">${showKey(kv.key)}</span></header>
-          <${Diff} before=${current?.value} after=${kv.value} />
-        </div>`;
-      })}
-      ${total > events.length && html`<p class="muted">And ${plural(total - events.length, 'more key')}.</p>`}`}<//>
-  <//>`;
+function Change({ event, when, undoButton, children }) {
+  const [kv, previous] = [event.kv, event.prev_kv].map(decodeKv);
+  const verb = event.type === 'DELETE' ? 'Deleted' : kv.version === '1' ? 'Created' : 'Updated';
+  return html`
+    <header>
+      ${when}
+      <${Badge} tone=${TONES[verb]}>${verb}<//>
+      <span class="grow"><${KeyLink} name=${kv.key} /> ${when && html`<span class="muted nowrap">revision ${count(kv.mod_revision)}</span>`}</span>
+      ${undoButton('Undo key', keyScope(kv.key))}
+      ${children}
+    </header>
+    ${!previous && verb !== 'Created' && html`<pre class="diff"><div class="gap">The previous value is compacted.</div></pre>`}
+    <${Diff} before=${previous?.value} after=${kv.value} />`;
 }

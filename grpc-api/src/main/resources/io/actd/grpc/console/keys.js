@@ -10,6 +10,7 @@ import { KeyList } from './folder.js';
 import { plural } from './format.js';
 import { ExportButton, ImportDialog } from './transfer.js';
 import { Tree } from './tree.js';
+import { UndoHint } from './undo.js';
 
 export function Keys({ parameters: { key, prefix = '', search, values } }) {
   const folder = key ? key.slice(0, key.lastIndexOf('/') + 1) : prefix;
@@ -69,7 +70,8 @@ function FolderView({ prefix }) {
         ${prefix && html`<${DialogButton} label="Delete" class="risky" disabled=${!total}>${close => html`
           <${Dialog} title="Delete this folder?" action="Delete ${plural(total, 'key')}" danger onClose=${close}
               onConfirm=${() => write('kv/deleterange', rangeFields(prefixRange(prefix)))}>
-            <p>This deletes all keys that start with <b class="mono">${showKey(prefix)}</b>. You can undo it in History until the next compaction.</p>
+            <p>This deletes all keys that start with <b class="mono">${showKey(prefix)}</b>.</p>
+            <${UndoHint} />
           <//>`}<//>`}
       </div>
     </header>

@@ -1,13 +1,16 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.extension.RevisionSummary;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +43,13 @@ public final class RangeHistory {
      * One page of changes.
      *
      * @param events with {@code prev_kv}
-     * @param last the position of the last event if more follow, otherwise null
+     * @param summaries one for each event of {@link #revisions}, otherwise empty
+     * @param last the exclusive bound of the next page, or null if there is none
      */
-    public record Page(List<Event> events, @Nullable Position last) {}
+    public record Page(
+            List<Event> events,
+            List<RevisionSummary> summaries,
+            @Nullable Position last) {}
 
     /**
      * Upper bounds for the work of {@link #differences}.
@@ -72,6 +79,33 @@ public final class RangeHistory {
 
     private record Change(Position position, KeyHistory history, int at) {}
 
+    /** Counts the changes of one revision. */
+    private static final class RevisionCounter {
+        private static final int MAX_PREFIX_BYTES = 256;
+
+        private final RevisionSummary.Builder counts = RevisionSummary.newBuilder();
+        private Change first;
+        private byte[] prefix;
+
+        RevisionCounter(Change change, byte[] key) {
+            first = change;
+            prefix = Arrays.copyOf(key, Math.min(key.length, MAX_PREFIX_BYTES));
+        }
+
+        void add(Change change, byte[] key) {
+            if (change.position.compareTo(first.position) < 0) first = change;
+            int common = Arrays.mismatch(prefix, key);
+            if (common >= 0 && common < prefix.length) prefix = Arrays.copyOf(prefix, common);
+            if (change.history.isTombstone(change.at)) counts.setDeleted(counts.getDeleted() + 1);
+            else if (live(change.history, change.at - 1) < 0) counts.setCreated(counts.getCreated() + 1);
+            else counts.setUpdated(counts.getUpdated() + 1);
+        }
+
+        RevisionSummary summary() {
+            return counts.setPrefix(ByteString.copyFrom(prefix)).build();
+        }
+    }
+
     private final KeySlice slice;
     private final MvccStore store;
 
@@ -83,6 +117,47 @@ public final class RangeHistory {
     /** Returns the first changes between two positions, both exclusive: at most {@code limit}, and about {@link #PAGE_BYTES}. */
     public Page changes(Position after, Position before, boolean newestFirst, int limit) {
         var found = firstChanges(after, before, newestFirst, limit + 1);
+        var events = events(found, limit, after.main);
+        return new Page(events, List.of(), events.size() < found.size() ? found.get(events.size() - 1).position : null);
+    }
+
+    /** Like {@link #changes}, with the first change and a summary of each revision in {@code (after, to]}. */
+    public Page revisions(long after, long to, boolean newestFirst, int limit) {
+        var found = firstRevisions(after, to, newestFirst, limit + 1);
+        var events = events(found.stream().map(counter -> counter.first).toList(), limit, after);
+        var summaries = found.stream()
+                .limit(events.size())
+                .map(RevisionCounter::summary)
+                .toList();
+        if (events.size() == found.size()) return new Page(events, summaries, null);
+        long last = events.getLast().getKv().getModRevision();
+        return new Page(events, summaries, Position.endOf(newestFirst ? last - 1 : last));
+    }
+
+    /** A revision that is dropped for a better one cannot return, so the counts of those that remain are complete. */
+    private List<RevisionCounter> firstRevisions(long after, long to, boolean newestFirst, int limit) {
+        Comparator<Long> order = newestFirst ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        var best = new TreeMap<Long, RevisionCounter>(order);
+        for (var keys = newestFirst ? slice.descending() : slice.ascending(); keys.next(); ) {
+            var history = keys.history();
+            int first = history.find(after) + 1;
+            int last = history.find(to);
+            for (int i = 0; i <= last - first; i++) {
+                int at = newestFirst ? last - i : first + i;
+                long revision = history.main(at);
+                if (best.size() == limit && order.compare(revision, best.lastKey()) > 0) break;
+                var change = new Change(new Position(revision, history.sub(at)), history, at);
+                var key = keys.key();
+                best.computeIfAbsent(revision, absent -> new RevisionCounter(change, key))
+                        .add(change, key);
+                if (best.size() > limit) best.pollLastEntry();
+            }
+        }
+        return List.copyOf(best.values());
+    }
+
+    /** Reads as many of the changes as fit in a page. */
+    private List<Event> events(List<Change> found, int limit, long oldestRevision) {
         var pairs = new ArrayList<Pair>();
         long bytes = 0;
         for (var change : found) {
@@ -92,7 +167,7 @@ public final class RangeHistory {
             pairs.add(pair);
         }
         var events = new ArrayList<Event>();
-        for (var change : read(pairs, after.main)) {
+        for (var change : read(pairs, oldestRevision)) {
             var event = Event.newBuilder();
             if (change.earlier != null) event.setPrevKv(change.earlier);
             if (change.later != null) event.setKv(change.later);
@@ -103,7 +178,7 @@ public final class RangeHistory {
             }
             events.add(event.build());
         }
-        return new Page(events, events.size() < found.size() ? found.get(events.size() - 1).position : null);
+        return events;
     }
 
     private List<Change> firstChanges(Position after, Position before, boolean newestFirst, int limit) {
@@ -132,6 +207,26 @@ public final class RangeHistory {
         for (var keys = slice.ascending(); keys.next(); ) {
             var history = keys.history();
             if (history.main(history.size() - 1) > revision) return ByteString.copyFrom(keys.key());
+        }
+        return null;
+    }
+
+    /**
+     * Returns the first key with which the {@link #extent} or the number of visited keys would exceed a limit, or null if there is
+     * none. It is never the first key of the range. Reads only the index, and only up to that key.
+     */
+    public @Nullable ByteString splitKey(long earlier, long later, int maxKeys, long maxBytes, int maxVisitedKeys) {
+        int visited = 0;
+        int count = 0;
+        long bytes = 0;
+        for (var keys = slice.ascending(); keys.next(); visited++) {
+            var pair = pair(keys.history(), earlier, later);
+            if (pair.earlier != pair.later) {
+                count++;
+                bytes += pair.bytes();
+            }
+            if (visited > 0 && (count > maxKeys || bytes > maxBytes || visited >= maxVisitedKeys))
+                return ByteString.copyFrom(keys.key());
         }
         return null;
     }

@@ -4,13 +4,14 @@ package io.actd.persistence.mvcc;
  * Finds a text in bytes, ignoring the case of ASCII letters. It uses the algorithm of Knuth, Morris and Pratt, so the time is
  * linear for any input.
  */
-final class TextMatcher {
+public final class TextMatcher {
     private final byte[] text;
 
     /** For each length of a partial match, the length of its longest proper suffix that also starts the text. */
     private final int[] fallback;
 
-    TextMatcher(byte[] wanted) {
+    /** The empty text occurs everywhere. */
+    public TextMatcher(byte[] wanted) {
         text = new byte[wanted.length];
         fallback = new int[wanted.length + 1];
         for (int i = 0; i < text.length; i++) {
@@ -19,7 +20,8 @@ final class TextMatcher {
         }
     }
 
-    boolean occursIn(byte[] bytes) {
+    /** Returns whether the bytes contain the text. */
+    public boolean occursIn(byte[] bytes) {
         int matched = 0;
         for (int i = 0; i < bytes.length && matched < text.length; i++) matched = advance(matched, lowerCase(bytes[i]));
         return matched == text.length;

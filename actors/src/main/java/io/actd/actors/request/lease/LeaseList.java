@@ -55,7 +55,8 @@ public record LeaseList(LeaseListRequest request) implements Procedure {
     @Override
     public CompletionStage<LeaseListResponse> execute(Call call) {
         var member = call.member();
-        var page = member.state().read(state -> LeasePage.read(request, state, call.permissions()));
+        var servicePrefix = call.processor().settings().servicePrefix();
+        var page = member.state().read(state -> LeasePage.read(request, state, call.permissions(), servicePrefix));
         int permits = page.getLeasesCount() + page.getSerializedSize() / BYTES_PER_PERMIT;
         if (page.getLeasesCount() == 0
                 || !member.status().hasLeader()

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 public record Changes(ChangesRequest request) implements Query {
     private static final int DEFAULT_LIMIT = 1000;
     private static final int MAX_LIMIT = 10_000;
+    private static final int MAX_REVISIONS = 1000;
     private static final int TOKEN_BYTES = Long.BYTES + Integer.BYTES;
 
     @Override
@@ -70,16 +71,21 @@ public record Changes(ChangesRequest request) implements Query {
         }
         EtcdError.COMPACTED.throwIf(after.compareTo(Position.endOf(compacted)) < 0);
 
-        var page = state.store()
-                .rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()))
-                .changes(after, before, request.getNewestFirst(), limit(request.getLimit()));
+        var history = state.store().rangeHistory(KeyRange.of(request.getKey(), request.getRangeEnd()));
+        int limit = limit(request.getLimit());
+        var page = request.getByRevision()
+                ? history.revisions(
+                        after.main(), before.main(), request.getNewestFirst(), Math.min(limit, MAX_REVISIONS))
+                : history.changes(after, before, request.getNewestFirst(), limit);
         var response =
                 ChangesResponse.newBuilder().setHeader(state.header(revision)).setCompactRevision(compacted);
         for (var event : page.events()) {
-            response.addChanges(Change.newBuilder()
+            var change = Change.newBuilder()
                     .setEvent(request.getKeysOnly() ? withoutValues(event) : event)
                     .setUnixMillis(
-                            RevisionTimes.of(state).millisOf(event.getKv().getModRevision())));
+                            RevisionTimes.of(state).millisOf(event.getKv().getModRevision()));
+            if (request.getByRevision()) change.setSummary(page.summaries().get(response.getChangesCount()));
+            response.addChanges(change);
         }
         if (after.compareTo(Position.endOf(state.store().compactedRevision())) < 0)
             throw new ReadCompactedException(compacted);

@@ -124,4 +124,38 @@ class ChangesTest {
                 EtcdError.INVALID_REQUEST,
                 errorOf(ask(request().setAfterRevision(2).setToRevision(1))));
     }
+
+    private List<String> summaries(ChangesRequest.Builder request) {
+        var lines = new ArrayList<String>();
+        do {
+            var page = page(request.setByRevision(true));
+            for (var change : page.getChangesList()) {
+                var summary = change.getSummary();
+                lines.add(change.getEvent().getKv().getKey().toStringUtf8() + " "
+                        + summary.getPrefix().toStringUtf8() + "* "
+                        + List.of(summary.getCreated(), summary.getUpdated(), summary.getDeleted()));
+            }
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return lines;
+    }
+
+    @Test
+    void byRevision_countsTheChangesWithinTheRangeOnAnyPage() {
+        machine.txn(txn(op(put("d/2", "v")), op(put("d/1", "v")), op(put("outside", "v"))));
+        machine.put("g", "v");
+        machine.txn(txn(op(put("c", "v")), op(put("g", "w"))));
+        machine.delete(delete("d/", "d0"));
+        machine.put("d/1", "again");
+        var expected = List.of(
+                "d/2 d/* [2, 0, 0]", "g g* [1, 0, 0]", "c * [1, 1, 0]", "d/1 d/* [0, 0, 2]", "d/1 d/1* [1, 0, 0]");
+        for (int limit : new int[] {1, 2, 0}) {
+            assertEquals(expected, summaries(request().setLimit(limit)));
+            assertEquals(
+                    expected.reversed(), summaries(request().setLimit(limit).setNewestFirst(true)));
+        }
+        machine.compact(3);
+        machine.removeCompacted();
+        assertEquals(expected.subList(2, 5), summaries(request()));
+    }
 }

@@ -166,6 +166,9 @@ class UndoTest {
         machine.put("last", "v");
         machine.delete(delete("b", "y"));
         assertEquals(EtcdError.UNDO_TOO_LARGE, errorOf(undo(3, 4)));
+        assertEquals(
+                UndoPreview.STEP_KEYS,
+                preview(request(3), UndoRequest.Split.IF_TOO_LARGE).getCreated());
         var cost = new Undo(request(2).setUnchangedSince(4).build())
                 .cost(machine.state().current());
         assertTrue(cost.spaceBytes() > 256L * UndoPlan.MAX_KEYS && cost.heapBytes() > 100L * UndoPlan.MAX_KEYS);
@@ -200,5 +203,39 @@ class UndoTest {
                 if (run != null) run.step(1 + random.nextInt(8));
             }
         }
+    }
+
+    private UndoResponse preview(UndoRequest.Builder request, UndoRequest.Split split) {
+        var dryRun = request.clone().setDryRun(true).setSplit(split).build();
+        return ok(UndoResponse.class, Operations.read(machine.state(), new UndoPreview(dryRun)));
+    }
+
+    @Test
+    void splitPreview_yieldsStepsThatConflictSeparately() {
+        var puts = txn();
+        for (int i = 0; i < UndoPreview.STEP_KEYS; i++) puts.addSuccess(op(put("k" + i, "v")));
+        machine.apply(command().setTxn(puts.addSuccess(op(put("last", "v")))));
+        machine.delete(delete("b", "y"));
+        assertEquals(
+                bytes(""), preview(request(2), UndoRequest.Split.IF_TOO_LARGE).getNextKey());
+        var first = preview(request(2), UndoRequest.Split.ALWAYS);
+        assertEquals(UndoPreview.STEP_KEYS, first.getCreated());
+        assertEquals(bytes("last"), first.getNextKey());
+        var rest = request(2).setKey(first.getNextKey());
+        assertEquals(bytes(""), preview(rest, UndoRequest.Split.ALWAYS).getNextKey());
+
+        machine.put("last", "concurrent");
+        var step = request(2).setRangeEnd(first.getNextKey()).setUnchangedSince(3);
+        assertEquals(
+                counts(first),
+                counts(ok(UndoResponse.class, machine.apply(command().setUndo(step)))));
+        assertEquals(EtcdError.UNDO_CONFLICT, errorOf(machine.apply(command().setUndo(rest.setUnchangedSince(3)))));
+        assertEquals(List.of(0L, 1L, 0L, 0L), counts(preview(request(2), UndoRequest.Split.IF_TOO_LARGE)));
+    }
+
+    @Test
+    void largeValues_endAStepEarly() {
+        for (int i = 10; i < 30; i++) machine.put("k" + i, "x".repeat(1_000_000));
+        assertEquals(bytes("k26"), preview(request(1), UndoRequest.Split.ALWAYS).getNextKey());
     }
 }

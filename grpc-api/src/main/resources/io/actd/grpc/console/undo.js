@@ -1,0 +1,119 @@
+// Restores a range to a revision: in one atomic write, or else in steps, each of which has its own preview.
+import { html, useEffect, useMemo, useState } from './lib/preact.js';
+import { call, decodeKv, state, update } from './api.js';
+import { rangeFields, showKey } from './bytes.js';
+import { Badge, Bar, Dialog, Loaded, useQuery } from './components.js';
+import { count, plural } from './format.js';
+import { Diff } from './values.js';
+
+const PREVIEW_KEYS = 20;
+
+/** The sum of a field of some responses. */
+const sum = (parts, field) => parts.reduce((total, part) => total + Number(part[field] ?? 0), 0);
+
+export const changedKeys = (...parts) => sum(parts, 'created') + sum(parts, 'updated') + sum(parts, 'deleted');
+
+/** What a delete dialog can promise. `leased` is false if no key has a lease. */
+export const UndoHint = ({ leased = true }) => html`<p class="muted">
+  History can undo this only until the next compaction, which may be automatic.
+  ${leased && ' A key with a lease comes back only while that lease exists, so a key that was put with a TTL usually does not.'}
+</p>`;
+
+// The report of an incomplete undo outlives its dialog and a reload. It is { text, undo }, without `undo` if that cannot be continued.
+const reportName = () => `actd.undo.${state.user?.name ?? ''}`;
+const savedReport = () => JSON.parse(sessionStorage.getItem(reportName()));
+
+function saveReport(report) {
+  sessionStorage.setItem(reportName(), JSON.stringify(report));
+  update({});
+}
+
+export function UndoReport({ onContinue }) {
+  const report = savedReport();
+  return report && html`<p id="undo-report" class="notice warn">
+    ${report.text}
+    ${report.undo && html`<button onClick=${() => onContinue(report.undo)}>Continue</button>`}
+    <button onClick=${() => saveReport(null)}>Dismiss</button>
+  </p>`;
+}
+
+/** Returns the steps that change something, each with its counts and its `request`, and the first events. */
+async function planUndo({ range, revision }, signal, onProgress) {
+  const plan = { steps: [], events: [], skipped: 0 };
+  let rest = { ...rangeFields(range), to_revision: revision };
+  for (let split = 'IF_TOO_LARGE'; rest.key && !signal.aborted; split = 'ALWAYS') {
+    const limit = plan.steps.length ? 1 : PREVIEW_KEYS;
+    const { header, next_key, events = [], ...counts } = await call('actd/undo', { ...rest, dry_run: true, split, limit });
+    if (!plan.steps.length) plan.events = events;
+    const request = { ...rest, range_end: next_key ?? rest.range_end, unchanged_since: header.revision };
+    if (changedKeys(counts)) plan.steps.push({ ...counts, request });
+    plan.skipped += Number(counts.skipped ?? 0);
+    onProgress(changedKeys(...plan.steps));
+    rest = { ...rest, key: next_key };
+  }
+  // Steps that add keys come last, so that the others make room within a quota.
+  const addsKeys = ({ created = 0, deleted = 0 }) => Number(created - deleted > 0);
+  plan.steps.sort((a, b) => addsKeys(a) - addsKeys(b));
+  return plan;
+}
+
+/** Applies the steps until one fails or the signal is aborted. Calls onProgress with the number of completed steps. */
+async function applySteps(undo, steps, signal, onProgress) {
+  const subject = `The undo of ${undo.name} to revision ${count(undo.revision)}`;
+  const results = [];
+  for (const { request } of steps) {
+    // "At least", because a step whose response is lost may have been applied.
+    const text = `${subject} is incomplete: at least ${count(changedKeys(...results))} of ${plural(changedKeys(...steps), 'key')} are restored.`;
+    if (steps.length > 1) saveReport({ text, undo });
+    if (signal.aborted) return;
+    onProgress(results.length);
+    try {
+      results.push(await call('actd/undo', request));
+    } catch (error) {
+      if (steps.length === 1) throw error;
+      const failure = `${text} Step ${results.length + 1} of ${steps.length} failed: ${error.message.replace(/, so nothing was undone|\.$/g, '')}.`;
+      const compacted = error.message.endsWith('has been compacted');
+      return saveReport(compacted ? { text: `${failure} Only a backup can restore the other keys.` } : { text: failure, undo });
+    }
+  }
+  const expired = sum(results, 'skipped') - sum(steps, 'skipped');
+  if (expired > 0) saveReport({ text: `${subject} has skipped ${plural(expired, 'key')} whose lease ended after the preview.` });
+  else if (JSON.stringify(savedReport()?.undo) === JSON.stringify(undo)) saveReport(null);
+}
+
+/** `undo` is { name, range, revision }. Closing the dialog stops the undo after the current step. */
+export function UndoDialog({ undo, onClose }) {
+  const [found, setFound] = useState(0);
+  const [done, setDone] = useState(null);
+  const aborter = useMemo(() => new AbortController(), []);
+  useEffect(() => () => aborter.abort(), []);
+  // The preview is never refreshed: the undo must fail if the keys are no longer as the user saw them.
+  const planned = useMemo(() => planUndo(undo, aborter.signal, setFound), []);
+  const preview = useQuery(() => planned, []);
+  const { steps = [], events, skipped } = preview.data ?? {};
+  const total = changedKeys(...steps);
+  const [created, updated, deleted] = ['created', 'updated', 'deleted'].map(field => count(sum(steps, field)));
+  const apply = () => applySteps(undo, steps, aborter.signal, setDone).finally(() => update({ generation: state.generation + 1 }));
+  return html`<${Dialog} title="Restore ${undo.name} to revision ${count(undo.revision)}?" action="Change ${plural(total, 'key')}" danger
+      disabled=${!total} onConfirm=${apply} onClose=${onClose}>
+    ${!preview.data && !preview.error && found > 0 && html`<p class="muted" role="status">Found ${plural(found, 'key')} so far…</p>`}
+    <${Loaded} query=${{ ...preview, retry: null }}>${() => done !== null && steps.length > 1 ? html`
+      <p role="status"><${Bar} value=${done} max=${steps.length} /> Step ${done + 1} of ${steps.length}</p>
+      <p class="muted">Cancel stops after this step.</p>` : html`
+      <p>${!total ? 'There is nothing to change.'
+        : `${created} to create, ${updated} to update, ${deleted} to delete, in ${steps.length > 1 ? `${steps.length} steps` : 'one atomic write'}.`}</p>
+      ${steps.length > 1 && html`<p class="notice warn">
+        This is too large for one atomic write, so clients see the states between the steps. If it stops, you can continue it until the next compaction.
+      </p>`}
+      ${skipped > 0 && html`<p class="notice warn">${plural(skipped, 'key')} cannot be restored, because the lease is gone.</p>`}
+      ${events.map(event => {
+        const [kv, current] = [event.kv, event.prev_kv].map(decodeKv);
+        const [tone, verb] = event.type === 'DELETE' ? ['bad', 'Delete'] : current ? ['accent', 'Update'] : ['good', 'Create'];
+        return html`<div class="card">
+          <header><${Badge} tone=${tone}>${verb}<//><span class="mono grow">${showKey(kv.key)}</span></header>
+          <${Diff} before=${current?.value} after=${kv.value} />
+        </div>`;
+      })}
+      ${total > events.length && html`<p class="muted">And ${plural(total - events.length, 'more key')}.</p>`}`}<//>
+  <//>`;
+}
