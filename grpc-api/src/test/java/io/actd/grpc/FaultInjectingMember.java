@@ -121,7 +121,10 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void transferLeadership(long to, ResponseCallback callback) {
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback){member.forwardLeadershipTransfer(to, callback);}
+
+@Override
+public void transferLeadership(long to, ResponseCallback callback) {
         member.transferLeadership(to, callback);
     }
 

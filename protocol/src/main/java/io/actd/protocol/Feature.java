@@ -27,7 +27,7 @@ public enum Feature {
     TENANT_QUOTAS(10, "0.1.1"),
     /** Stores keep large values in blob files. */
     BLOB_FILES(11, "0.1.1"),
-    /** The leader can manage the membership, and demote voters. */
+    /** The leader can manage the membership, and demote voters. Followers can forward a leadership transfer. */
     MANAGED_MEMBERSHIP(12, "0.1.1");
 
     private final int level;

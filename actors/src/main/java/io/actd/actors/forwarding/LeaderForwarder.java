@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -24,6 +25,8 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.MoveLeaderResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,8 +44,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Forwards the requests that only the leader can serve and that bypass the log: keep-alives, TTL queries and learner
- * promotions (spec L-13, L-16, M-10). On the leader it serves them locally, including those of peers. Callers need not
+ * Forwards the requests that only the leader can serve and that bypass the log: keep-alives, TTL queries, learner
+ * promotions (spec L-13, L-16, M-10) and leadership transfers.
+ * On the leader it serves them locally, including those of peers. Callers need not
  * know the leader: a member that is not the leader rejects the request, which is then sent to the next leader.
  *
  * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link PeerRequest} and
@@ -59,12 +63,12 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     /**
      * A local client's request. The response carries this member's header.
      *
-     * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest or MemberPromoteRequest
+     * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest, MemberPromoteRequest or MoveLeaderRequest
      */
     public record Forward(Message request, ResponseCallback reply) implements Command {
 
-        private boolean isPromotion() {
-            return request instanceof MemberPromoteRequest;
+        private boolean isClusterChange() {
+            return request instanceof MemberPromoteRequest || request instanceof MoveLeaderRequest;
         }
     }
 
@@ -251,7 +255,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     /** Called on any thread. */
     private void onLocalOutcome(PendingRequest call, Outcome outcome) {
         var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
-        if (error != null && isRetried(call, error) && !call.forward.isPromotion()) self.tell(new Retry(call));
+        if (error != null && isRetried(call, error) && !call.forward.isClusterChange()) self.tell(new Retry(call));
         else call.forward.reply().complete(error == EtcdError.TIMEOUT ? timeoutError() : outcome);
     }
 
@@ -267,9 +271,12 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         }
     }
 
-    /** False for a promotion that was already sent: it may have succeeded, and a second one would be rejected. */
+    /**
+     * False for a cluster change that was already sent. A second promotion would be rejected if the first succeeded, and
+     * a second transfer to a voter that does not respond would pause writes again.
+     */
     private static boolean maySend(PendingRequest call) {
-        return call.sentTo == 0 || !call.forward.isPromotion();
+        return call.sentTo == 0 || !call.forward.isClusterChange();
     }
 
     private void onPeerResponse(LeaderResponse leaderResponse) {
@@ -293,7 +300,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
     private static boolean isRetried(PendingRequest call, EtcdError error) {
         return switch (error) {
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;
-            case TOO_MANY_REQUESTS -> !call.forward.isPromotion();
+            case TOO_MANY_REQUESTS -> !call.forward.isClusterChange();
             default -> false;
         };
     }
@@ -324,6 +331,7 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
                     LeaseTimeToLiveResponse.parseFrom(encoded).toBuilder()
                             .setHeader(member.header(member.state().store().revision()))
                             .build();
+                case MoveLeaderRequest move -> MoveLeaderResponse.parseFrom(encoded);
                 default ->
                     MemberListResponse.parseFrom(encoded).toBuilder()
                             .setHeader(member.header(0))
@@ -354,6 +362,8 @@ public final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwar
         switch (request) {
             case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
             case LeaseTimeToLiveRequest message -> lessor.tell(new Lessor.TimeToLive(message.getID(), callback));
+            case MoveLeaderRequest move ->
+                member.transferLeadership(move.getTargetID(), ElectionRecorder.Transfer.REQUESTED, callback);
             case MemberPromoteRequest promote -> promoter.accept(promote.getID(), callback);
             default -> throw new IllegalArgumentException(request.getClass().getName());
         }

@@ -271,7 +271,10 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void transferLeadership(long to, ResponseCallback callback) {
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback){forward(MoveLeaderRequest.newBuilder().setTargetID(to), callback);}
+
+@Override
+public void transferLeadership(long to, ResponseCallback callback) {
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }
 

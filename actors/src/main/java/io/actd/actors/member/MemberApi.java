@@ -56,6 +56,9 @@ public interface MemberApi extends ProposalApi, ReadApi {
      */
     void transferLeadership(long to, ResponseCallback callback);
 
+/** Has the leader, which may be another member, run {@link #transferLeadership}. */
+void forwardLeadershipTransfer(long to, ResponseCallback callback);
+
     /** The peers that are connected to this member. */
     PeerConnections connections();
 

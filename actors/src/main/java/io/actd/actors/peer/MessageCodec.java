@@ -177,6 +177,7 @@ final class MessageCodec {
         return switch (request.request()) {
             case LeaseKeepAliveRequest m -> out.setLeaseKeepAlive(m.toByteString());
             case LeaseTimeToLiveRequest m -> out.setLeaseTimeToLive(m.toByteString());
+            case MoveLeaderRequest m -> out.setMoveLeader(m.toByteString());
             case MemberPromoteRequest m -> out.setMemberPromote(m.toByteString());
             default -> throw new IllegalArgumentException(request.toString());
         };
@@ -330,7 +331,8 @@ final class MessageCodec {
             return switch (in.getRequestCase()) {
                 case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(in.getLeaseKeepAlive());
                 case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(in.getLeaseTimeToLive());
-                case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
+                case MOVE_LEADER -> MoveLeaderRequest.parseFrom(in.getMoveLeader());
+case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
                 case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
             };
         } catch (InvalidProtocolBufferException e) {

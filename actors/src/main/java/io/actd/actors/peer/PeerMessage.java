@@ -129,8 +129,8 @@ public sealed interface PeerMessage {
      * A request that only the leader can serve.
      *
      * @param requestId unique per sender, also across restarts
-     * @param request a {@code LeaseKeepAliveRequest} or {@code LeaseTimeToLiveRequest}, which get their usual
-     *     responses, or a {@code MemberPromoteRequest}, which gets a {@code MemberListResponse}
+     * @param request a {@code LeaseKeepAliveRequest}, {@code LeaseTimeToLiveRequest} or {@code MoveLeaderRequest}, which
+     *     get their usual responses, or a {@code MemberPromoteRequest}, which gets a {@code MemberListResponse}
      */
     record LeaderRequest(long from, long to, long requestId, MessageLite request) implements PeerMessage {}
 

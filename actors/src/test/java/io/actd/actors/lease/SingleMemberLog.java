@@ -250,7 +250,10 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void transferLeadership(long to, ResponseCallback callback) {
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback){transferLeadership(to, callback);}
+
+@Override
+public void transferLeadership(long to, ResponseCallback callback) {
         throw new AssertionError("unexpected leadership transfer");
     }
 

@@ -87,7 +87,7 @@ final class SampleMessages {
                         1, 2, new ServerVersion(3, 6), List.of("http://10.0.0.1:2380", "http://[::1]:2380")),
                 new LeaderRequest(
                         1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
-                new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),
+                new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),new LeaderRequest(1, 2, 8, MoveLeaderRequest.newBuilder().setTargetID(5).build()),
                 new LeaderRequest(
                         1, 2, 8, MemberPromoteRequest.newBuilder().setID(5).build()),
                 new LeaderResponse(1, 2, 8, ByteString.copyFromUtf8("a"), null),

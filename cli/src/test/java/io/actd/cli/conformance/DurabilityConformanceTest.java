@@ -44,6 +44,7 @@ class DurabilityConformanceTest {
             "Authenticate",
             "LeaseKeepAlive",
             "MoveLeader",
+            "TransferLeadership",
             "AuthEnable",
             "MemberPromote",
             "MembershipSet",

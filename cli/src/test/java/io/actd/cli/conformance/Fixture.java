@@ -119,7 +119,7 @@ final class Fixture {
             case "password" -> Server.PASSWORD;
             case "peerURLs" -> "http://127.0.0.1:" + Ports.free();
             case "isLearner" -> true;
-            case "targetID" -> initial.getLeader();
+            case "targetID", "target_id" -> initial.getLeader();
             case "memberID" -> learner;
             case "alarm" -> AlarmType.NOSPACE.getValueDescriptor();
             default -> null;

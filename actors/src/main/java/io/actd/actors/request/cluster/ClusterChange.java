@@ -20,6 +20,7 @@ import io.actd.protocol.api.MemberRemoveResponse;
 import io.actd.protocol.api.MemberUpdateRequest;
 import io.actd.protocol.api.MemberUpdateResponse;
 import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.extension.TransferLeadershipRequest;
 import java.util.concurrent.CompletionStage;
 
 /** A change to the cluster, which needs root. A response with members lists them as they are afterwards (spec M-1, M-12). */
@@ -109,6 +110,22 @@ public interface ClusterChange extends Procedure {
         @Override
         public CompletionStage<Message> execute(Call call) {
             return apply(new MemberChange.Promote(request.getID()), call, MemberPromoteResponse.newBuilder());
+        }
+    }
+
+    /** Like {@link MoveLeader}, for a client that cannot reach the leader. */
+    record TransferLeadership(TransferLeadershipRequest request) implements ClusterChange {
+        @Override
+        public Policy policy() {
+            return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.MANAGED_MEMBERSHIP, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        }
+
+        @Override
+        public void validate(RequestLimits limits) {}
+
+        @Override
+        public CompletionStage<Message> execute(Call call) {
+            return Call.ask(callback -> call.member().forwardLeadershipTransfer(request.getTargetId(), callback), Message.class);
         }
     }
 

@@ -80,6 +80,7 @@ import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MemberUpdateRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.SnapshotRequest;
@@ -195,6 +196,7 @@ public final class RpcMethods {
                 MembershipSetRequest.getDefaultInstance(),
                 request -> new ManagedCommands.Configure(request, 0));
         add("MemberDrain", MemberDrainRequest.getDefaultInstance(), request -> new ManagedCommands.Drain(request, 0));
+add("TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), ClusterChange.TransferLeadership::new);
         add("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new);
         add("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new);
         add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
