@@ -44,6 +44,7 @@ final class ConsoleEndpoint {
             "access.js",
             "api.js",
             "app.js",
+            "auth.js",
             "bytes.js",
             "code.js",
             "components.js",
@@ -53,12 +54,16 @@ final class ConsoleEndpoint {
             "history.js",
             "keys.js",
             "leases.js",
+            "maintenance.js",
             "overview.js",
+            "roles.js",
             "services.js",
+            "snapshot.js",
             "transfer.js",
             "tree.js",
             "undo.js",
             "usage.js",
+            "users.js",
             "values.js");
     private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.19/";
     /** The versions are those in the POM. */

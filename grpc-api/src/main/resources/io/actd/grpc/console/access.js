@@ -1,63 +1,86 @@
-// Who may do what? Root sees all users and roles; other users see their own.
+// Who may do what? Root sees and changes all users and roles; other users see their own.
 import { html, useState } from './lib/preact.js';
-import { call, isRoot, permissionsOf, state } from './api.js';
-import { contains, parseKey, prefixOf, showKey } from './bytes.js';
+import { isRoot } from './api.js';
+import { isProtected, loadAuth, showName } from './auth.js';
+import { contains, parseKey } from './bytes.js';
 import { Badge, Card, Empty, Loaded, PageHeader, Table, useQuery } from './components.js';
+import { count } from './format.js';
+import { DeleteRoleDialog, RoleDialog, showPermission, usersWith } from './roles.js';
+import { DeleteUserDialog, DisableDialog, EnableDialog, PasswordDialog, UserDialog } from './users.js';
 
-const TYPES = { READ: ['', 'Read'], WRITE: ['warn', 'Write'], READWRITE: ['accent', 'Read and write'] };
+const PAGE_ROWS = 20;
+const CELL_ITEMS = 6;
 
-async function load() {
-  const names = isRoot() ? ((await call('auth/user/list')).users ?? []) : [state.user.name];
-  const users = await Promise.all(names.map(async name => ({ name, roles: (await call('auth/user/get', { name })).roles ?? [] })));
-  // A user can have the role root without its having been created.
-  const roleNames = new Set([...(isRoot() ? ((await call('auth/role/list')).roles ?? []) : []), ...users.flatMap(user => user.roles)]);
-  const roles = await Promise.all([...roleNames].map(async name => ({ name, permissions: await permissionsOf(name) })));
-  return { users, roles, enabled: !isRoot() || (await call('auth/status')).enabled };
-}
+const badge = name => html`<${Badge}>${showName(name)}<//>${' '}`;
 
 export function Access() {
-  const query = useQuery(load, []);
+  const query = useQuery(loadAuth, []);
   const [key, setKey] = useState('');
-  const applies = permission => !key || contains(permission, parseKey(key));
+  const [dialog, setDialog] = useState(null);
+  const button = (label, view, { name, risky, disabled } = {}) =>
+    html`<button class=${risky ? 'risky' : ''} disabled=${disabled || !isRoot()} onClick=${() => setDialog({ view, name })}>${label}</button>`;
   return html`
     <${PageHeader} title="Access">
       <input type="search" placeholder="Who may use this key?  ( / )" aria-label="Key" value=${key} onInput=${event => setKey(event.target.value)} />
+      ${query.data && (query.data.enabled ? button('Disable authentication', DisableDialog, { risky: true }) : button('Enable authentication', EnableDialog))}
     <//>
-    <${Loaded} query=${query}>${({ users, roles, enabled }) => {
-      const granted = names => roles.filter(role => names.includes(role.name)).flatMap(role => role.permissions).filter(applies);
-      const shownUsers = users.filter(user => !key || granted(user.roles).length);
-      const shownRoles = roles.filter(role => !key || granted([role.name]).length);
+    <${Loaded} query=${query}>${auth => {
+      const bytes = parseKey(key);
+      const granted = roles => roles.flatMap(role => auth.roles.get(role) ?? []).filter(permission => !key || contains(permission, bytes));
+      const users = [...auth.users.keys()].filter(name => !key || granted(auth.users.get(name)).length);
+      const roles = [...auth.roles.keys()].filter(name => !key || granted([name]).length);
       return html`
-        ${!enabled && html`<p class="notice warn">Authentication is disabled: every client may read and change everything.</p>`}
-        ${!isRoot() && html`<p class="muted">You see your own roles. Only root sees those of other users.</p>`}
-        <${Card} id="users" title="Users">${shownUsers.length ? html`<${Table} columns=${['User', 'Roles', 'Permissions']}>
-          ${shownUsers.map(user => html`<tr>
-            <td><b>${user.name}</b></td>
-            <td>${user.roles.map(role => html`<${Badge}>${role}<//> `)}</td>
-            <td><${Permissions} permissions=${granted(user.roles)} /></td>
-          </tr>`)}
-        <//>` : html`<${Empty} title="No users">${!key && 'Add one with actdctl user add.'}<//>`}<//>
-        <${Card} id="roles" title="Roles">${shownRoles.length ? html`<${Table} columns=${['Role', 'Users', 'Permissions']}>
-          ${shownRoles.map(role => html`<tr>
-            <td><b>${role.name}</b></td>
-            <td>${users.filter(user => user.roles.includes(role.name)).map(user => user.name).join(', ')}</td>
-            <td><${Permissions} permissions=${granted([role.name])} /></td>
-          </tr>`)}
-        <//>` : html`<${Empty} title="No roles">${!key && 'Add one with actdctl role add.'}<//>`}<//>`;
-    }}<//>`;
+        ${!auth.enabled && html`<p class="notice warn">Authentication is disabled: every client may read and change everything.</p>`}
+        ${!isRoot() && html`<p class="notice accent">You see your own roles. You need the role root to see other users, and to change users, roles or passwords.</p>`}
+        <${List} id="users" title="Users" columns=${['User', 'Roles']} names=${users} action=${button('New user', UserDialog)}>${name => html`
+          <${Cell} items=${auth.users.get(name)} show=${badge} />
+          <${Cell} items=${granted(auth.users.get(name))} show=${showPermission} />
+          <td><div class="actions">
+            ${button('Roles', UserDialog, { name })}
+            ${button('Password', PasswordDialog, { name })}
+            ${button('Delete', DeleteUserDialog, { name, risky: true, disabled: isProtected(name, auth) })}
+          </div></td>`}<//>
+        <${List} id="roles" title="Roles" columns=${['Role', 'Users']} names=${roles} action=${button('New role', RoleDialog)}>${name => html`
+          <${Cell} items=${usersWith(name, auth)} show=${badge} />
+          <${Cell} items=${granted([name])} show=${showPermission} />
+          <td><div class="actions">${name === 'root' ? html`<span class="muted">Built in</span>` : html`
+            ${button('Permissions', RoleDialog, { name })}
+            ${button('Delete', DeleteRoleDialog, { name, risky: true })}`}
+          </div></td>`}<//>`;
+    }}<//>
+    ${dialog && html`<${dialog.view} auth=${query.data} name=${dialog.name} onClose=${() => setDialog(null)} />`}`;
 }
 
-function Permissions({ permissions }) {
-  if (!permissions.length) return html`<span class="muted">None</span>`;
-  return permissions.map(permission => {
-    const [tone, label] = TYPES[permission.type];
-    return html`<div class="permission"><${Badge} tone=${tone}>${label}<//> <span class="mono">${showRange(permission)}</span></div>`;
-  });
+/** A table with a filter and pages. children(name) returns the cells after the name. */
+function List({ id, title, columns, names, action, children }) {
+  const [{ filter, wantedPage }, setView] = useState({ filter: '', wantedPage: 0 });
+  const matching = filter ? names.filter(name => showName(name).toLowerCase().includes(filter.toLowerCase())) : names;
+  const pages = Math.ceil(matching.length / PAGE_ROWS);
+  const page = Math.min(wantedPage, pages - 1);
+  return html`<${Card} id=${id}>
+    <header>
+      <h2>${title} <span class="muted">${count(matching.length)}</span></h2>
+      <div class="actions">
+        <input placeholder="Filter by name" aria-label="Filter ${id} by name" value=${filter}
+          onInput=${event => setView({ filter: event.target.value, wantedPage: 0 })} />
+        ${action}
+      </div>
+    </header>
+    ${pages ? html`<${Table} columns=${[...columns, 'Permissions', '']}>
+      ${matching.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS).map(name => html`<tr key=${name}><td><b>${showName(name)}</b></td>${children(name)}</tr>`)}
+    <//>` : html`<${Empty} title="No ${id}" />`}
+    ${pages > 1 && html`<div class="pager">
+      <button disabled=${page === 0} onClick=${() => setView({ filter, wantedPage: page - 1 })}>Previous</button>
+      <span class="muted">Page ${page + 1} of ${pages}</span>
+      <button disabled=${page === pages - 1} onClick=${() => setView({ filter, wantedPage: page + 1 })}>Next</button>
+    </div>`}
+  <//>`;
 }
 
-function showRange(range) {
-  const prefix = prefixOf(range);
-  if (prefix !== null) return prefix ? `${showKey(prefix)}*` : 'all keys';
-  if (!range.end) return showKey(range.key);
-  return range.end === '\0' ? `from ${showKey(range.key)}` : `from ${showKey(range.key)} to before ${showKey(range.end)}`;
+function Cell({ items, show }) {
+  const [limit, setLimit] = useState(CELL_ITEMS);
+  return html`<td>
+    ${items.length ? items.slice(0, limit).map(show) : html`<span class="muted">None</span>`}
+    ${items.length > limit && html`<button onClick=${() => setLimit(Infinity)}>${count(items.length - limit)} more</button>`}
+  </td>`;
 }

@@ -22,6 +22,8 @@ export const state = {
   onChange() {},
 };
 
+let replacingSession = false;
+
 export function update(changes) {
   Object.assign(state, changes);
   state.onChange();
@@ -33,23 +35,45 @@ export const isRoot = () => !state.user || state.user.roles.includes('root');
 
 /** Posts to /v3/PATH. The error has the gRPC status in `code`, if the member sent one. */
 export async function call(path, request = {}, { token = state.user?.token, timeout = TIMEOUT_MILLIS } = {}) {
-  let response, body;
-  try {
-    response = await fetch(`../v3/${path}`, {
-      method: 'POST',
-      headers: token ? { Authorization: token } : {},
-      body: JSON.stringify(request),
-      signal: AbortSignal.timeout(timeout),
-    });
-    body = await response.text();
-  } catch {
-    throw new Error('The member does not respond.');
+  const response = await post(path, request, token, AbortSignal.timeout(timeout));
+  return JSON.parse(await response.text().catch(noResponse));
+}
+
+/** Yields the responses of a streaming method, and fails like call(). A last line that is cut off is dropped. */
+export async function* stream(path, request, signal) {
+  const token = state.user?.token;
+  const reader = (await post(path, request, token, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+  for (let rest = ''; ; ) {
+    const { done, value } = await reader.read().catch(noResponse);
+    if (done) return;
+    const lines = (rest + value).split('\n');
+    rest = lines.pop();
+    for (const line of lines) {
+      const { result, error } = JSON.parse(line);
+      if (error) throw failure(error, token);
+      yield result;
+    }
   }
-  if (response.ok) return JSON.parse(body);
-  const { code, message } = body.startsWith('{') ? JSON.parse(body) : { message: body.trim() || `HTTP status ${response.status}` };
+}
+
+async function post(path, request, token, signal) {
+  const headers = token ? { Authorization: token } : {};
+  const response = await fetch(`../v3/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(noResponse);
+  if (response.ok) return response;
+  const body = await response.text().catch(noResponse);
+  const status = body.startsWith('{') ? JSON.parse(body) : { message: body.trim() || `HTTP status ${response.status}` };
+  // A streaming method wraps its status.
+  throw failure(status.error?.message ? status.error : status, token);
+}
+
+function noResponse() {
+  throw new Error('The member does not respond.');
+}
+
+function failure({ code, message }, token) {
   const tokenRejected = code === UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(message);
-  if (tokenRejected && token === state.user?.token) update({ needsLogin: true });
-  throw Object.assign(new Error(message), { code });
+  if (tokenRejected && token === state.user?.token && !replacingSession) update({ needsLogin: true });
+  return Object.assign(new Error(message), { code, tokenRejected });
 }
 
 export async function write(path, request) {
@@ -93,12 +117,36 @@ export const readablePrefixes = () => readableRanges('').map(prefixOf).filter(pr
 
 export async function login(name, password) {
   const { token } = await call('auth/authenticate', { name, password }, { token: null });
+  setUser(await readUser(name, token), { needsLogin: false, statusError: null, generation: state.generation + 1 });
+}
+
+/** Runs an action after which the current token is rejected, and logs in again without asking. */
+export async function replaceSession(action, name, password) {
+  replacingSession = true;
+  try {
+    await action();
+    await login(name, password);
+  } finally {
+    replacingSession = false;
+  }
+}
+
+/** Reads the user's own roles and permissions again. */
+export async function refreshUser() {
+  const user = await readUser(state.user.name, state.user.token);
+  if (user.token === state.user?.token) setUser(user);
+}
+
+export function setUser(user, changes) {
+  sessionStorage.setItem('actd.user', JSON.stringify(user));
+  update({ user, ...changes });
+}
+
+async function readUser(name, token) {
   const { roles = [] } = await call('auth/user/get', { name }, { token });
   const permissions = (await Promise.all(roles.map(role => permissionsOf(role, { token })))).flat();
   const readable = outermost(permissions.filter(({ type }) => type !== 'WRITE'));
-  const user = { name, token, roles, readable: readable.some(range => prefixOf(range) === '') ? null : readable };
-  sessionStorage.setItem('actd.user', JSON.stringify(user));
-  update({ user, needsLogin: false, statusError: null, generation: state.generation + 1 });
+  return { name, token, roles, readable: readable.some(range => prefixOf(range) === '') ? null : readable };
 }
 
 /** Sorts ranges, and drops those that lie within another. */
@@ -125,7 +173,7 @@ export async function pollStatus() {
       const samples = [...state.samples.slice(1 - MAX_SAMPLES), { ...status, seconds: Date.now() / 1000 }];
       update({ status, samples, statusError: null });
     } catch (statusError) {
-      update({ statusError });
+      if (!statusError.tokenRejected) update({ statusError });
     }
   }
   setTimeout(pollStatus, POLL_MILLIS);

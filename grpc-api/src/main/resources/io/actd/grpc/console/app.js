@@ -6,6 +6,7 @@ import { Access } from './access.js';
 import { History } from './history.js';
 import { Keys } from './keys.js';
 import { Leases } from './leases.js';
+import { Maintenance } from './maintenance.js';
 import { Overview, health, memberName } from './overview.js';
 import { Services } from './services.js';
 import { Usage } from './usage.js';
@@ -18,6 +19,7 @@ const PAGES = [
   { id: 'leases', title: 'Locks and leases', view: Leases },
   { id: 'services', title: 'Services', view: Services },
   { id: 'access', title: 'Access', view: Access },
+  { id: 'maintenance', title: 'Maintenance', view: Maintenance },
 ];
 const NEXT_THEME = { system: 'dark', dark: 'light', light: 'system' };
 const theme = () => localStorage.getItem('actd.theme') ?? 'system';
@@ -89,8 +91,8 @@ function Login() {
       onCancel=${event => event.preventDefault()}>
     <form onSubmit=${submit.run}>
       <h2 class="brand"><img src="icon.svg" alt="" />Log in to actd</h2>
-      ${state.user && html`<p class="muted">Your session has expired.</p>`}
-      <label>User<input name="user" autocomplete="username" required autofocus /></label>
+      ${state.user && html`<p class="muted">Your session has expired, or your password or permissions have changed.</p>`}
+      <label>User<input name="user" defaultValue=${state.user?.name} autocomplete="username" required autofocus /></label>
       <label>Password<input name="password" type="password" autocomplete="current-password" required /></label>
       ${!isSecureContext && html`<p class="notice warn">This connection is not encrypted.</p>`}
       <${ErrorNotice} error=${submit.error} />

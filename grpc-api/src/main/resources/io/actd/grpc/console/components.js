@@ -182,6 +182,7 @@ const ICONS = {
   leases: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
   services: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1',
   access: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M4 21c0-7 16-7 16 0',
+  maintenance: 'M4 7h9M17 7h3M4 17h3M11 17h9M13 5h4v4h-4zM7 15h4v4H7z',
   chevron: 'm9 6 6 6-6 6',
   good: 'm5 13 4 4L19 7',
   warn: 'M12 6v8M12 18h.1',

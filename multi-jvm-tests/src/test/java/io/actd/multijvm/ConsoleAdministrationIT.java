@@ -1,0 +1,410 @@
+package io.actd.multijvm;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Browser;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.openqa.selenium.Keys;
+
+/**
+ * Drives the Access and Maintenance pages, with JWTs. It has a cluster of its own, because it compacts, moves the leader
+ * and disables authentication.
+ */
+@Tag("slow")
+class ConsoleAdministrationIT {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    /** Withholds the last line of the next snapshot, as a proxy might. The response then ends, breaks or stalls. */
+    private static final String CUT_SNAPSHOT = """
+            const [ending, original] = [arguments[0], fetch];
+            window.fetch = async (url, options) => {
+              if (!url.endsWith('/snapshot')) return original(url, options);
+              window.fetch = original;
+              const text = (await (await original(url, options)).text()).trimEnd();
+              return new Response(new ReadableStream({
+                start: body => body.enqueue(new TextEncoder().encode(text.slice(0, text.lastIndexOf('\\n') + 1))),
+                pull: body => ending === 'stall' ? options.signal.onabort = () => body.error() : body[ending](),
+              }));
+            };""";
+
+    @RegisterExtension
+    static final Servers servers = new Servers();
+
+    private static String url;
+    private static String token = "";
+    private static Path downloads;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
+        Browser.requireInstalled();
+        var key = Files.writeString(servers.newDirectory().resolve("key"), "k".repeat(64));
+        var jwt = "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key;
+        var configs =
+                servers.configureCluster(ServerUnderTest.ACTD, 2, jwt, "--bcrypt-cost=4", "--election-timeout=3000");
+        var members = configs.stream().map(servers::launch).toList();
+        members.forEach(ServerProcess::awaitReady);
+        url = "http://" + members.getFirst().endpoint();
+        addUser("root", "root");
+        call("auth/enable", "{}");
+        token = tokenOf("root", "secret");
+        downloads = servers.newDirectory();
+        browser = new Browser(downloads);
+    }
+
+    @BeforeEach
+    void requireBrowser() {
+        assumeTrue(browser != null, "Chromium is not installed: chromium and chromedriver must be on the PATH");
+    }
+
+    @AfterEach
+    void checkBrowserLog() {
+        if (browser != null) assertEquals(List.of(), browser.errors());
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) browser.close();
+    }
+
+    @Test
+    void userWithMarkupInItsName_isCreatedChangedAndDeleted() throws Exception {
+        var name = "<img src=x onerror=alert(1)> ";
+        open("root", "access");
+        browser.click("button", "New user");
+        browser.type("dialog [name=user]", name);
+        browser.click("dialog .choice", "root");
+        typePasswords("first", "typo");
+        browser.click("dialog button", "Create");
+        browser.sees("dialog", "The passwords differ");
+        typePasswords("first", "first");
+        confirm("Create");
+        assertEquals("[\"root\"]", rolesOf(name));
+        assertFalse(tokenOf(name, "first").isEmpty());
+
+        clickInRow("#users", "alert(1)>\\x20", "Password");
+        typePasswords("second", "second");
+        confirm("Change password");
+        assertFalse(tokenOf(name, "second").isEmpty());
+
+        clickInRow("#users", "<img", "Delete");
+        confirm("Delete");
+        assertFails("not found", "auth/user/get", "{'name':'%s'}", name);
+    }
+
+    @Test
+    void userWithoutPassword_cannotLogIn() throws Exception {
+        open("root", "access");
+        browser.click("button", "New user");
+        browser.type("dialog [name=user]", "machine");
+        browser.click("dialog .choice", "No password");
+        confirm("Create");
+        assertEquals("", rolesOf("machine"));
+        assertFails("authentication failed", "auth/authenticate", "{'name':'machine'}");
+    }
+
+    @Test
+    void roleWithEachKindOfPermission_isCreatedChangedAndDeleted() throws Exception {
+        open("root", "access");
+        browser.click("button", "New role");
+        browser.type("dialog [name=role]", "__proto__");
+        browser.type(".grant [name=key]", "a/");
+        addPermission("Key", "b\\xff");
+        addPermission("Range", "c");
+        browser.type(".grant [name=end]", "a");
+        browser.click("dialog button", "Create");
+        browser.sees("dialog", "from c to before a is empty");
+        browser.type(".grant [name=end]", "x");
+        confirm("Create");
+        assertEquals(List.of("READ a/..a0", "READ bÿ..", "READ c..x"), permissionsOf("__proto__"));
+
+        clickInRow("#roles", "__proto__", "Permissions");
+        browser.click(".grant button", "Remove");
+        browser.send(".grant [name=type]", "Write");
+        browser.sees("dialog .notice", "Revoked", "a/*");
+        confirm("Save");
+        assertEquals(List.of("WRITE bÿ..", "READ c..x"), permissionsOf("__proto__"));
+        browser.sees("#roles", "Write b\\xff");
+
+        clickInRow("#roles", "__proto__", "Delete");
+        confirm("Delete");
+        assertFails("not found", "auth/role/get", "{'role':'__proto__'}");
+    }
+
+    @Test
+    void hundredsOfUsersAndRoles_arePagedAndNotReadAgainAfterAChange() throws Exception {
+        for (int i = 100; i < 300; i++) {
+            call("auth/role/add", "{'name':'team%s'}", i);
+            addUser("user" + i, "team" + i);
+        }
+        open("root", "access");
+        browser.type("#users input", "user");
+        browser.click("#users button", "Next");
+        browser.sees("#users", "user120 team120", "Page 2 of 10");
+        browser.script("performance.clearResourceTimings()");
+        clickInRow("#roles", "team120", "Delete");
+        browser.sees("dialog", "revoked from 1 user");
+        confirm("Delete");
+        browser.sees("#users", "user120 None");
+        var reads = "return performance.getEntriesByType('resource').filter(e => e.name.endsWith('/get')).length";
+        assertEquals(2L, browser.script(reads), "root and user120");
+
+        // The other tests would each load them all.
+        call("auth/role/add", "{'name':'team120'}");
+        for (int i = 100; i < 300; i++) {
+            call("auth/user/delete", "{'name':'user%s'}", i);
+            call("auth/role/delete", "{'role':'team%s'}", i);
+        }
+    }
+
+    @Test
+    void ownPasswordChanges_sessionContinuesUntilTheUserIsDeleted() throws Exception {
+        addUser("carol", "root");
+        open("carol", "access");
+        clickInRow("#users", "carol", "Password");
+        typePasswords("new", "new");
+        confirm("Change password");
+        assertFalse(tokenOf("carol", "new").isEmpty());
+        clickInRow("#users", "carol", "Delete");
+        browser.sees("dialog", "your own user");
+        browser.click("dialog button", "Delete");
+        browser.sees(".login", "Log in");
+        assertFails("not found", "auth/user/get", "{'name':'carol'}");
+    }
+
+    @Test
+    void ownRootRoleIsRevoked_pagesExplainWhatIsMissing() throws Exception {
+        call("auth/role/add", "{'name':'viewer'}");
+        call("auth/role/grant", "{'name':'viewer','perm':{'key':'AA==','range_end':'AA=='}}");
+        addUser("dave", "root");
+        open("dave", "access");
+        clickInRow("#users", "dave", "Roles");
+        browser.click("dialog .choice", "root");
+        browser.click("dialog .choice", "viewer");
+        browser.sees("dialog", "You cannot grant it to yourself again");
+        confirm("Save");
+        assertEquals("[\"viewer\"]", rolesOf("dave"));
+        for (var page : List.of("Access", "Maintenance")) {
+            browser.click("nav a", page);
+            browser.sees("main", page, "You need the role root");
+            browser.seesNo("main button:enabled");
+        }
+        browser.click("nav a", "Keys");
+        browser.sees(".login", "permissions have changed");
+        browser.type(".login [name=password]", "secret" + Keys.ENTER);
+        browser.seesNo(".login");
+    }
+
+    @Test
+    void rootHasNoPassword_enablingAuthenticationStillLogsIn() throws Exception {
+        open("root", "access");
+        browser.click("button", "Disable authentication");
+        confirm("Disable");
+        assertFalse(call("auth/status", "{}").has("enabled"));
+        call("auth/user/delete", "{'name':'root'}");
+        call("auth/user/add", "{'name':'root','options':{'no_password':true}}");
+
+        browser.click("button", "Enable authentication");
+        typePasswords("secret", "secret");
+        confirm("Enable");
+        token = tokenOf("root", "secret");
+        assertTrue(call("auth/status", "{}").has("enabled"));
+        browser.sees("nav", "Log out root");
+    }
+
+    @Test
+    void compactionByRevisionAndAge_asksAndDiscardsOnlyOlderHistory() throws Exception {
+        put(1);
+        long kept = put(1);
+        long newest = put(1);
+        var read = "{'key':'aw==','revision':%s}";
+        open("root", "maintenance");
+        browser.type("#compaction input", "1" + Keys.ENTER);
+        browser.sees("#compaction .notice", "the oldest time that can be read");
+        browser.send("#compaction select", "Oldest");
+        browser.type("#compaction input", Long.toString(kept) + Keys.ENTER);
+        browser.sees("dialog", "revision " + kept, "History and undo before this revision are lost");
+        call("kv/range", read, kept - 1);
+        confirm("Compact");
+        assertFails("compacted", "kv/range", read, kept - 1);
+        call("kv/range", read, kept);
+
+        browser.send("#compaction select", "Minutes");
+        browser.type("#compaction input", "0" + Keys.ENTER);
+        browser.sees("dialog h2", "revision " + newest);
+        confirm("Compact");
+        assertFails("compacted", "kv/range", read, kept);
+    }
+
+    @Test
+    void snapshot_isSavedOnlyIfCompleteAndCanBeRestored() throws Exception {
+        for (int i = 0; i < 4; i++) put(1_000_000);
+        open("root", "maintenance");
+        Map.of("close", "incomplete", "error", "does not respond").forEach((ending, reason) -> {
+            browser.script(CUT_SNAPSHOT, ending);
+            browser.click("button", "Download");
+            browser.sees("#snapshot", "No file was saved", reason);
+        });
+        browser.script(CUT_SNAPSHOT, "stall");
+        browser.click("button", "Download");
+        browser.sees("#snapshot", "MB of");
+        browser.click("button", "Cancel");
+
+        browser.click("button", "Download");
+        browser.sees("#snapshot", "Received all");
+        var file = downloads
+                .resolve(browser.texts("#snapshot .notice .mono").getFirst())
+                .toFile();
+        Await.until("the file is saved", Duration.ofSeconds(30), () -> file.length() > 0);
+        assertEquals(List.of(file), List.of(downloads.toFile().listFiles((dir, name) -> name.endsWith(".db"))));
+        var restore = List.of("../bin/actdutl", "snapshot", "restore", file.toString(), "--data-dir", file + ".data");
+        var result = ExternalCommand.run(restore, Map.of(), "");
+        assertEquals(0, result.exitCode(), result.all());
+    }
+
+    @Test
+    void leader_isMovedByTheLeaderAndByAFollower() throws Exception {
+        var self = call("maintenance/status", "{}").at("/header/member_id").asText();
+        call("actd/transfer-leadership", "{'target_id':'%s'}", self);
+        open("root", "maintenance");
+        browser.click("button", "Move to m2");
+        confirm("Move");
+        browser.sees("#leadership header", "m2", "Leader");
+        assertFails("not leader", "maintenance/transfer-leadership", "{'targetID':'%s'}", self); // spec MT-12
+        assertFails("bad leader transferee", "actd/transfer-leadership", "{'target_id':'1'}");
+
+        browser.click("button", "Move to m1");
+        confirm("Move");
+        assertEquals(self, call("maintenance/status", "{}").path("leader").asText());
+    }
+
+    @Test
+    void spaceAlarm_isDisarmedAfterDefragmenting() throws Exception {
+        var self = call("maintenance/status", "{}").at("/header/member_id").asText();
+        open("root", "maintenance");
+        call("maintenance/alarm", "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'%s'}", self);
+        browser.sees("#alarms", "NOSPACE m1");
+        browser.click("button", "Defragment");
+        browser.sees("#defragmentation", "Defragmented m1");
+        browser.click("button", "Disarm");
+        confirm("Disarm");
+        assertFalse(call("maintenance/alarm", "{}").has("alarms"));
+    }
+
+    private static void open(String user, String page) {
+        browser.open(url + "/ui/icon.svg");
+        browser.script("sessionStorage.clear()");
+        browser.open(url + "/ui/#/" + page);
+        browser.type(".login [name=user]", user);
+        browser.type(".login [name=password]", "secret" + Keys.ENTER);
+        browser.sees("nav", "Log out " + user);
+    }
+
+    private static void clickInRow(String list, String name, String button) {
+        browser.type(list + " input", name);
+        browser.sees(list + " tbody tr:only-child", name);
+        browser.click(list + " tbody button", button);
+    }
+
+    private static void typePasswords(String password, String repeated) {
+        browser.type("dialog [name=password]", password);
+        browser.type("dialog [name=repeated]", repeated);
+    }
+
+    private static void addPermission(String kind, String key) {
+        browser.click("dialog button", "Add permission");
+        browser.send(".grant:last-of-type [name=kind]", kind);
+        browser.type(".grant:last-of-type [name=key]", key);
+    }
+
+    private static void confirm(String action) {
+        browser.click("dialog footer button", action);
+        browser.seesNo("dialog");
+    }
+
+    private static void addUser(String name, String role) throws Exception {
+        call("auth/user/add", "{'name':'%s','password':'secret'}", name);
+        call("auth/user/grant", "{'user':'%s','role':'%s'}", name, role);
+    }
+
+    private static String tokenOf(String name, String password) throws Exception {
+        var response = post("", "auth/authenticate", "{'name':'%s','password':'%s'}", name, password);
+        return response.path("token").asText();
+    }
+
+    private static String rolesOf(String user) throws Exception {
+        return call("auth/user/get", "{'name':'%s'}", user).path("roles").toString();
+    }
+
+    private static List<String> permissionsOf(String role) throws Exception {
+        var all = new ArrayList<String>();
+        for (var each : call("auth/role/get", "{'role':'%s'}", role).path("perm"))
+            all.add(each.path("permType").asText("READ") + " " + bytes(each, "key") + ".." + bytes(each, "range_end"));
+        return all;
+    }
+
+    private static String bytes(JsonNode message, String field) {
+        return new String(Base64.getDecoder().decode(message.path(field).asText()), ISO_8859_1);
+    }
+
+    /** Writes a value with all byte values in turn, and returns the revision. */
+    private static long put(int valueBytes) throws Exception {
+        var value = new byte[valueBytes];
+        for (int i = 0; i < valueBytes; i++) value[i] = (byte) i;
+        var response = call(
+                "kv/put", "{'key':'aw==','value':'%s'}", Base64.getEncoder().encodeToString(value));
+        return response.at("/header/revision").asLong();
+    }
+
+    private static void assertFails(String message, String path, String json, Object... values) throws Exception {
+        var response = post(token, path, json, values);
+        assertTrue(response.path("message").asText().contains(message), response.toString());
+    }
+
+    /** Calls the gateway as root. The request has single quotes, and a {@code %s} for each value. */
+    private static JsonNode call(String path, String json, Object... values) throws Exception {
+        var response = post(token, path, json, values);
+        assertFalse(response.has("code"), response.toString());
+        return response;
+    }
+
+    private static JsonNode post(String bearer, String path, String json, Object... values) throws Exception {
+        var body = json.replace('\'', '"').formatted(values);
+        var request =
+                HttpRequest.newBuilder(URI.create(url + "/v3/" + path)).POST(HttpRequest.BodyPublishers.ofString(body));
+        if (!bearer.isEmpty()) request.header("Authorization", bearer);
+        return JSON.readTree(
+                HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+    }
+}
