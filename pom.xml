@@ -51,6 +51,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <aws.sdk.version>2.59.7</aws.sdk.version>
+    <java.diff.utils.version>4.16</java.diff.utils.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

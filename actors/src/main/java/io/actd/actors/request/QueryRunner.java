@@ -9,6 +9,7 @@ import io.actd.persistence.operation.Query;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.state.kv.ReadOnlyTxn;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,10 +22,17 @@ final class QueryRunner {
     private QueryRunner() {}
 
     static CompletableFuture<ResponseBody> run(Query query, Call call) {
-        return run(query, call, null);
+        long workingBytes = query.workingBytes();
+        if (workingBytes == 0) return run(query, call, null);
+        var memory = new ReplyMemory(call);
+        return memory.run(query.cost(call.state()).work(), () -> {
+                    EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.reservation().tryGrowTo(workingBytes));
+                    return run(query, call, memory);
+                })
+                .thenCompose(Function.identity());
     }
 
-    /** @param awaited the memory for which an earlier attempt has waited */
+    /** @param awaited the working memory, or that for which an earlier attempt has waited */
     private static CompletableFuture<ResponseBody> run(Query query, Call call, @Nullable ReplyMemory awaited) {
         long startNanos = call.nanoTime();
         var permissions = call.permissions();

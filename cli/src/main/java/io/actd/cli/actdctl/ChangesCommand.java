@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -43,8 +44,13 @@ final class ChangesCommand extends ClientCommand {
     @Option(names = "--keys-only", description = "omits the values")
     boolean keysOnly;
 
-    @Option(names = "--by-revision", description = "prints one line for each revision, with counts if it has changed several keys")
+    @Option(
+            names = "--by-revision",
+            description = "prints one line for each revision, with counts if it has changed several keys")
     boolean byRevision;
+
+    @Mixin
+    KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     @Override
     int run() {
@@ -90,10 +96,15 @@ final class ChangesCommand extends ClientCommand {
         var summary = change.getSummary();
         if (summary.getCreated() + summary.getUpdated() + summary.getDeleted() > 1) {
             println(event.getKv().getModRevision() + " " + time + " PREFIX " + GoText.quote(summary.getPrefix()) + " "
-                    + summary.getCreated() + " created, " + summary.getUpdated() + " updated, " + summary.getDeleted() + " deleted");
+                    + summary.getCreated() + " created, " + summary.getUpdated() + " updated, " + summary.getDeleted()
+                    + " deleted");
             return;
         }
-        println(event.getKv().getModRevision() + " " + time + " " + event.getType() + " " + GoText.quote(shown.getKey())
-                + (keysOnly ? "" : " " + GoText.quote(shown.getValue())));
+        var heading = event.getKv().getModRevision() + " " + time + " " + event.getType() + " "
+                + GoText.quote(shown.getKey());
+        if (keysOnly) println(heading);
+        else if (!kubernetes.printDiff(
+                heading, event.getPrevKv().getValue(), event.getKv().getValue()))
+            println(heading + " " + GoText.quote(shown.getValue()));
     }
 }

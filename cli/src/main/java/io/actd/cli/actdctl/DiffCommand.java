@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -34,6 +35,9 @@ final class DiffCommand extends ClientCommand {
     @Option(names = "--rev", paramLabel = "REVISION", description = "stands for --from, and a second time for --to")
     List<Long> revisions = List.of();
 
+    @Mixin
+    KubernetesOutput kubernetes = new KubernetesOutput(this);
+
     @Override
     int run() {
         requireArgs(0, 1, "diff takes at most one argument: a prefix");
@@ -53,6 +57,10 @@ final class DiffCommand extends ClientCommand {
             var old = before.get(key);
             var now = after.get(key);
             if (old != null && now != null && old.getValue().equals(now.getValue())) continue;
+            if (kubernetes.printDiff(
+                    key,
+                    old == null ? ByteString.EMPTY : old.getValue(),
+                    now == null ? ByteString.EMPTY : now.getValue())) continue;
             if (old != null) printChange("- ", old);
             if (now != null) printChange("+ ", now);
         }

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -106,6 +107,9 @@ final class GetCommand extends ClientCommand {
 
     @Option(names = "--stream", description = "streams the response in chunks, which saves server memory")
     boolean stream;
+
+    @Mixin
+    KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     /** The request for a server. */
     RangeRequest request() {
@@ -198,11 +202,12 @@ final class GetCommand extends ClientCommand {
     }
 
     int print(RangeResponse response) {
-        return printFormatted(response, () -> response.getKvsList().forEach(kv -> printKeyValue(kv, valueOnly)), () -> {
-            printFields(response.getHeader());
-            response.getKvsList().forEach(kv -> printFields("", kv));
-            println("\"More\" : " + response.getMore());
-            println("\"Count\" : " + response.getCount());
-        });
+        return printFormatted(
+                response, () -> response.getKvsList().forEach(kv -> kubernetes.printKeyValue(kv, valueOnly)), () -> {
+                    printFields(response.getHeader());
+                    response.getKvsList().forEach(kv -> printFields("", kv));
+                    println("\"More\" : " + response.getMore());
+                    println("\"Count\" : " + response.getCount());
+                });
     }
 }

@@ -19,6 +19,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -31,6 +32,9 @@ final class HistoryCommand extends ClientCommand {
 
     @Option(names = "--limit", description = "maximum number of results")
     long limit = Long.MAX_VALUE;
+
+    @Mixin
+    KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     /** The revisions that deleted the key; read when first needed. */
     private @Nullable NavigableSet<Long> deletions;
@@ -86,7 +90,7 @@ final class HistoryCommand extends ClientCommand {
             println("revision " + change.getModRevision() + ", deleted" + time);
         } else {
             println("revision " + change.getModRevision() + ", version " + change.getVersion() + time);
-            bytes(change.getValue());
+            kubernetes.printValue(change);
         }
     }
 

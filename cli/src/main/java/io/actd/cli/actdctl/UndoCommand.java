@@ -2,15 +2,21 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Scanner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -46,6 +52,9 @@ final class UndoCommand extends ClientCommand {
     @Option(names = "--limit", description = "maximum number of keys in the preview (default 100)")
     long limit = 100;
 
+    @Mixin
+    KubernetesOutput kubernetes = new KubernetesOutput(this);
+
     @Override
     int run() {
         requireArgs(1, 1, "undo needs one argument: a prefix");
@@ -66,7 +75,8 @@ final class UndoCommand extends ClientCommand {
         if (steps.size() > 1) {
             flush();
             printError("This is too large for one atomic write. It takes " + steps.size()
-                    + " steps, and clients see the states between them.\nIf it is interrupted, " + howToContinue(revision));
+                    + " steps, and clients see the states between them.\nIf it is interrupted, "
+                    + howToContinue(revision));
         }
         if (dryRun || steps.isEmpty()) return printFormatted(preview, () -> {}, null);
         if (!yes) confirm();
@@ -84,12 +94,17 @@ final class UndoCommand extends ClientCommand {
         var total = UndoResponse.newBuilder();
         var dry = range.clone().setDryRun(true).setSplit(UndoRequest.Split.IF_TOO_LARGE);
         do {
-            var part = call(ExtensionGrpc.getUndoMethod(), dry.setLimit(steps.isEmpty() ? limit : 1).build());
+            var part = call(
+                    ExtensionGrpc.getUndoMethod(),
+                    dry.setLimit(steps.isEmpty() ? limit : 1).build());
             add(total, part);
             if (steps.isEmpty()) total.addAllEvents(part.getEventsList());
-            var write = range.clone().setKey(dry.getKey()).setUnchangedSince(part.getHeader().getRevision());
+            var write = range.clone()
+                    .setKey(dry.getKey())
+                    .setUnchangedSince(part.getHeader().getRevision());
             if (!part.getNextKey().isEmpty()) write.setRangeEnd(part.getNextKey());
-            if (changes(part) > 0) steps.add(new Step(write.build(), part.toBuilder().clearEvents().build()));
+            if (changes(part) > 0)
+                steps.add(new Step(write.build(), part.toBuilder().clearEvents().build()));
             dry.setKey(part.getNextKey()).setSplit(UndoRequest.Split.ALWAYS);
         } while (!dry.getKey().isEmpty());
         // Steps that add keys come last, so that the others make room within a quota.
@@ -108,9 +123,10 @@ final class UndoCommand extends ClientCommand {
                 if (steps.size() == 1) throw e;
                 printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
                         + " of " + changes(preview) + " keys, and remain in effect.");
-                printError(e.text().equals(EtcdError.COMPACTED.text())
-                        ? "Only a backup can restore the other keys."
-                        : "Once the cause is removed, " + howToContinue(step.request.getToRevision()));
+                printError(
+                        e.text().equals(EtcdError.COMPACTED.text())
+                                ? "Only a backup can restore the other keys."
+                                : "Once the cause is removed, " + howToContinue(step.request.getToRevision()));
                 throw CommandException.error(e.text().replace(", so nothing was undone", ""));
             }
             total.setSkipped(total.getSkipped() - step.preview.getSkipped()); // the result replaces the preview's count
@@ -138,6 +154,10 @@ final class UndoCommand extends ClientCommand {
 
     private void printPreview(UndoResponse preview, long revision) {
         for (var event : preview.getEventsList()) {
+            if (kubernetes.printDiff(
+                    event.getKv().getKey(),
+                    event.getPrevKv().getValue(),
+                    event.getKv().getValue())) continue;
             if (event.hasPrevKv()) printLine("- ", event.getPrevKv());
             if (event.getType() == Event.EventType.PUT) printLine("+ ", event.getKv());
         }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -53,6 +54,9 @@ final class WatchCommand extends ClientCommand {
 
     @Option(names = "--progress-notify", description = "also prints progress notifications")
     boolean progressNotify;
+
+    @Mixin
+    KubernetesOutput kubernetes = new KubernetesOutput(this);
 
     private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
 
@@ -171,8 +175,8 @@ final class WatchCommand extends ClientCommand {
 
     private void simple(Event event) {
         println(event.getType());
-        if (event.hasPrevKv()) printKeyValue(event.getPrevKv(), false);
-        printKeyValue(event.getKv(), false);
+        if (event.hasPrevKv()) kubernetes.printKeyValue(event.getPrevKv(), false);
+        kubernetes.printKeyValue(event.getKv(), false);
     }
 
     private static GoJson json(WatchResponse response) {

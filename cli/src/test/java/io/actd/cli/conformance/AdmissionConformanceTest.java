@@ -27,6 +27,7 @@ import io.actd.persistence.state.auth.AuthQuery;
 import io.actd.persistence.state.cluster.MemberList;
 import io.actd.persistence.state.history.RevisionAt;
 import io.actd.persistence.state.history.Undo;
+import io.actd.persistence.state.kv.Decode;
 import io.actd.persistence.state.lease.LeaseGrant;
 import io.actd.persistence.state.quota.QuotaList;
 import io.actd.protocol.EtcdError;
@@ -69,6 +70,7 @@ class AdmissionConformanceTest {
             AlarmList.class,
             QuotaList.class,
             RevisionAt.class,
+            Decode.class,
             LeaseList.class,
             LeaseQuery.TimeToLive.class,
             LeaseGrant.class);

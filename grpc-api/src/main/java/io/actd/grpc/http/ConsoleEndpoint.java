@@ -53,6 +53,7 @@ final class ConsoleEndpoint {
             "format.js",
             "history.js",
             "keys.js",
+            "kubernetes.js",
             "leases.js",
             "maintenance.js",
             "overview.js",

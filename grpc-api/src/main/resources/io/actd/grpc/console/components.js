@@ -59,7 +59,7 @@ export function useQuery(load, inputs, refresh) {
 export function Loaded({ query: { data, error, retry }, children }) {
   if (error && isDenied(error)) return html`<${Empty} title="Permission denied">Your roles do not allow you to read this.<//>`;
   return html`
-    ${error && html`<p class="notice bad" role="alert">${error.message} ${retry && html`<button onClick=${retry}>Try again</button>`}</p>`}
+    ${error && html`<p class="notice bad" role="alert">${error.message} ${retry && html`<button type="button" onClick=${retry}>Try again</button>`}</p>`}
     ${data !== undefined ? children(data) : !error && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}`;
 }
 

@@ -3,10 +3,11 @@ import { html, useMemo, useState } from './lib/preact.js';
 import { read, write } from './api.js';
 import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './bytes.js';
 import { ValueField, useDraft } from './code.js';
-import { Badge, Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
+import { Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
 import { count, hexId, size } from './format.js';
+import { mayBeSecret, useDecoded } from './kubernetes.js';
 import { UndoHint } from './undo.js';
-import { Diff, Value, describe } from './values.js';
+import { Diff, KubernetesValue, Value, describe } from './values.js';
 
 const VIEWS = { JSON: ['JSON', 'Text', 'Binary'], Text: ['Text', 'Binary'], Binary: ['Binary'] };
 
@@ -26,7 +27,7 @@ export function KeyView({ name }) {
       <${Breadcrumbs} page="keys" path=${name} />
       <div class="actions">
         <a class="button" href=${link('history', { key: name })}>History</a>
-        <button disabled=${!idle} onClick=${() => setEditing(true)}>Edit</button>
+        <button disabled=${!idle} onClick=${() => setEditing(true)}>${idle && mayBeSecret(query.data.value) ? 'Show and edit' : 'Edit'}</button>
         <${DialogButton} label="Delete" class="risky" disabled=${!idle}>${close => html`<${DeleteDialog} current=${query.data} onClose=${close} />`}<//>
       </div>
     </header>
@@ -36,9 +37,15 @@ export function KeyView({ name }) {
 }
 
 function Viewer({ kv }) {
-  const { format, kubernetes } = useMemo(() => describe(kv.value), [kv.value]);
+  const { query, toggles } = useDecoded([kv.value], kv.mod_revision);
+  const { kubernetes } = useMemo(() => describe(kv.value), [kv.value]);
+  // The previous value of an object stays until the new one is decoded.
+  const decoded = kubernetes && query.data?.[0];
+  const bytes = decoded?.bytes ?? kv.value;
+  const { format } = useMemo(() => describe(bytes), [bytes]);
+  const views = decoded?.yaml ? ['YAML', ...VIEWS[format]] : VIEWS[format];
   const [chosen, choose] = useState();
-  const view = VIEWS[format].includes(chosen) ? chosen : format;
+  const view = views.includes(chosen) ? chosen : views[0];
   return html`
     <dl class="facts">
       <div><dt>Size</dt><dd>${size(kv.value.length)}</dd></div>
@@ -46,11 +53,13 @@ function Viewer({ kv }) {
       <div><dt>Create revision</dt><dd>${count(kv.create_revision)}</dd></div>
       <div><dt>Mod revision</dt><dd>${count(kv.mod_revision)}</dd></div>
       ${kv.lease && html`<div><dt>Lease</dt><dd><a class="mono" href=${link('leases')}>${hexId(kv.lease)}</a></dd></div>`}
-      ${kubernetes && html`<div><dt>Kubernetes</dt><dd><${Badge} tone="accent">${kubernetes}<//></dd></div>`}
-      <div class="segments">${VIEWS[format].map(name => html`
+      <div class="segments">${views.map(name => html`
         <button aria-pressed=${String(name === view)} onClick=${() => choose(name)}>${name === 'Binary' ? 'Hex' : name}</button>`)}</div>
     </dl>
-    <${Value} bytes=${kv.value} format=${view} />`;
+    ${decoded?.summary && html`<div class="object"><span class="grow">${decoded.summary}</span>${toggles}</div>`}
+    ${kubernetes
+      ? html`<${Loaded} query=${query}>${() => html`<${KubernetesValue} decoded=${decoded} format=${view} />`}<//>`
+      : html`<${Value} bytes=${bytes} format=${view} />`}`;
 }
 
 /** The editor turns all line ends into \n. Text whose line ends could not be restored is edited as hex, like binary data. */

@@ -1,8 +1,10 @@
 // Shows values and the differences between them: JSON, text, Kubernetes objects and binary data.
 import { html, useMemo } from './lib/preact.js';
 import { diffLines } from './lib/diff.js';
-import { asText, showKey, toHex } from './bytes.js';
+import { asText, toHex } from './bytes.js';
+import { Loaded } from './components.js';
 import { plural, size } from './format.js';
+import { mayBeKubernetes, pathOf, useDecoded } from './kubernetes.js';
 
 const MAX_SHOWN_BYTES = 65_536;
 const MAX_DIFF_EDITS = 400;
@@ -38,41 +40,9 @@ function hexDump(bytes) {
     .join('\n');
 }
 
-/** The length-delimited fields of a protobuf message by number, up to the first field of another type. */
-function protobufFields(bytes = '') {
-  const fields = {};
-  let at = 0;
-  function varint() {
-    let number = 0;
-    for (let scale = 1; ; scale *= 128) {
-      const byte = bytes.charCodeAt(at++);
-      number += (byte & 127) * scale;
-      if (!(byte & 128)) return number;
-    }
-  }
-  for (let tag = varint(); tag % 8 === 2; tag = varint()) {
-    const length = varint();
-    if (!(length <= bytes.length - at)) break; // also if it is not a number
-    fields[tag >> 3] = bytes.slice(at, (at += length));
-  }
-  return fields;
-}
-
-/** Kubernetes stores custom resources as JSON, and other objects as "k8s\0" and a runtime.Unknown message. */
-function kubernetesObject(bytes, json) {
-  if (typeof json?.kind === 'string' && typeof json.apiVersion === 'string') return `${json.apiVersion} ${json.kind}`;
-  if (bytes.startsWith('k8s:enc:')) return 'encrypted';
-  if (!bytes.startsWith('k8s\0')) return null;
-  const { 1: type, 2: object } = protobufFields(bytes.slice(4));
-  const { 1: apiVersion = '', 2: kind = '' } = protobufFields(type);
-  const { 1: name, 3: namespace } = protobufFields(protobufFields(object)[1]);
-  return showKey(`${apiVersion} ${kind} ${[namespace, name].filter(Boolean).join('/')}`.trim().slice(0, 400));
-}
-
-/** Returns { format, kubernetes }: JSON, Text or Binary, and what Kubernetes object the value is, if any. */
+/** Returns { format, kubernetes }: JSON, Text or Binary, and for a Kubernetes object a label to show instead of its bytes. */
 export function describe(bytes) {
-  const json = parseJson(bytes);
-  return { format: json ? 'JSON' : asText(bytes) === null ? 'Binary' : 'Text', kubernetes: kubernetesObject(bytes, json) };
+  return { format: parseJson(bytes) ? 'JSON' : asText(bytes) === null ? 'Binary' : 'Text', kubernetes: mayBeKubernetes(bytes) ? 'Kubernetes object' : null };
 }
 
 /** The value as text in a format of describe(), cut off if it is long. */
@@ -96,23 +66,61 @@ export function Value({ bytes, format }) {
   }, [bytes, format]);
 }
 
+/** Highlights only the start of a long text, which would otherwise need too many elements. */
+function highlightYaml(yaml) {
+  const parts = yaml.slice(0, MAX_SHOWN_BYTES).split(/^( *(?:- )*)([^\s-]\S*:)(?= |$)/m);
+  return [...parts.map((part, i) => (i % 3 === 2 ? html`<span class="name">${part}</span>` : part)), yaml.slice(MAX_SHOWN_BYTES)];
+}
+
+/** Shows a value of useDecoded() as YAML, or its bytes in a format of describe(). */
+export function KubernetesValue({ decoded: { bytes, yaml, problem, hidden }, format }) {
+  return useMemo(() => html`
+    ${problem && html`<p class="notice warn">${problem}</p>`}
+    ${format === 'YAML' ? html`<pre class="value" tabindex="0">${highlightYaml(yaml)}</pre>`
+      : hidden ? html`<pre class="value muted">The bytes of a Secret are hidden.</pre>`
+      : html`<${Value} bytes=${bytes} format=${format} />`}`, [bytes, yaml, hidden, format]);
+}
+
+const remark = text => html`<pre class="diff"><div class="gap">${text}</div></pre>`;
+
 /** The changed lines with some context. A missing value is that of a key that does not exist. */
 export function Diff({ before = '', after = '' }) {
   return useMemo(() => {
-    if (before === after) return before ? html`<pre class="diff"><div class="gap">The value is the same.</div></pre>` : null;
-    const [old, now] = [before, after].map(bytes => bytes && asFormat(bytes, describe(bytes).format) + '\n');
-    if (old === now) return html`<pre class="diff"><div class="gap">The values differ in white space, or in a part that is not shown.</div></pre>`;
-    const parts = diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS }) ?? [{ removed: true, value: old }, { added: true, value: now }];
-    return html`<pre class="diff">${parts.map((part, i) => diffPart(part, i === 0, i === parts.length - 1))}</pre>`;
+    if (before === after) return before ? remark('The value is the same.') : null;
+    if ([before, after].some(mayBeKubernetes)) return html`<${KubernetesDiff} before=${before} after=${after} />`;
+    return diffOf([{ bytes: before }, { bytes: after }]) ?? remark('The values differ in white space, or in a part that is not shown.');
   }, [before, after]);
 }
 
-function diffPart({ added, removed, value }, first, last) {
+function KubernetesDiff({ before, after }) {
+  const { query, stale, toggles } = useDecoded([before, after]);
+  const diff = useMemo(() => query.data && diffOf(query.data), [query.data]);
+  return html`<${Loaded} query=${{ ...query, data: stale ? undefined : query.data }}>${([old, now]) => html`
+    <div class="object"><span class="grow">${now.summary ?? old.summary} ${now.problem ?? old.problem}</span>${toggles}</div>
+    ${diff ?? remark('The values differ only in parts that are not shown, such as the managed fields.')}`}<//>`;
+}
+
+/** Returns null if the two values look the same. */
+function diffOf(values) {
+  const [old, now] = values.map(({ bytes, yaml, hidden }) => yaml || (hidden ? '<hidden>\n' : bytes && asFormat(bytes, describe(bytes).format) + '\n'));
+  if (old === now) return null;
+  const parts = diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS }) ?? [{ removed: true, value: old }, { added: true, value: now }];
+  const yamlLines = values[1].yaml && now.split('\n');
+  let end = 0;
+  return html`<pre class="diff">${parts.map((part, i) => {
+    const last = i === parts.length - 1;
+    if (!part.removed) end += part.count;
+    const path = yamlLines && !last && !part.added && !part.removed && pathOf(yamlLines, Math.max(0, end - CONTEXT_LINES));
+    return diffPart(part, i === 0, last, path);
+  })}</pre>`;
+}
+
+function diffPart({ added, removed, value }, first, last, path) {
   const lines = value.split('\n').slice(0, -1);
   const row = line => (added ? html`<ins>${line}</ins>` : removed ? html`<del>${line}</del>` : html`<div>${line}</div>`);
   const [head, tail] = added || removed ? [MAX_DIFF_LINES, 0] : [first ? 0 : CONTEXT_LINES, last ? 0 : CONTEXT_LINES];
   const hidden = lines.length - head - tail;
   if (hidden <= 1) return lines.map(row);
-  const gap = html`<div class="gap">${plural(hidden, added ? 'more added line' : removed ? 'more removed line' : 'unchanged line')}</div>`;
+  const gap = html`<div class="gap">${plural(hidden, added ? 'more added line' : removed ? 'more removed line' : 'unchanged line')}${path ? `, then in ${path}` : ''}</div>`;
   return [...lines.slice(0, head).map(row), gap, ...lines.slice(head + hidden).map(row)];
 }

@@ -1,8 +1,12 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.kubernetes.KubernetesDecoder;
+import io.actd.protocol.extension.DecodeOptions;
+import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
+import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +21,9 @@ final class KeySearch {
     /** A page ends after it has visited this many bytes of keys and records. */
     private static final int MAX_WORK_BYTES = 32 << 20;
 
+    /** A page also ends after this much {@link KubernetesDecoder#workBytes}. */
+    private static final int MAX_DECODING_BYTES = 64 << 20;
+
     /** What a visit of a key costs besides its length. */
     private static final int KEY_WORK_BYTES = 16;
 
@@ -28,6 +35,7 @@ final class KeySearch {
     private final SearchRequest request;
     private final long limit;
     private final TextMatcher text;
+    private final KubernetesDecoder decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance());
     private final SearchResponse.Builder response = SearchResponse.newBuilder();
     private final List<Candidate> candidates = new ArrayList<>();
     private RangeSelection values = new RangeSelection();
@@ -70,11 +78,15 @@ final class KeySearch {
         return response;
     }
 
-    /** Moves the matching candidates to the response. Returns false if one of them did not fit. */
+    /** Moves the matching candidates to the response. Returns false if the page ends before the last one. */
     private boolean addCandidates() {
         var next = txn.fetch(values).iterator();
         for (var candidate : candidates) {
-            if (!candidate.matches && !text.occursIn(next.next().getValue().toByteArray())) continue;
+            if (decoder.workBytes() >= MAX_DECODING_BYTES) {
+                response.setNextPageToken(ByteString.copyFrom(candidate.key));
+                return false;
+            }
+            if (!candidate.matches && !text.occursIn(searchedText(next.next()).toByteArray())) continue;
             var key = ByteString.copyFrom(candidate.key);
             responseBytes += key.size();
             if (response.getKeysCount() == limit || (responseBytes > MAX_BYTES && response.getKeysCount() > 0)) {
@@ -87,5 +99,13 @@ final class KeySearch {
         values = new RangeSelection();
         candidateBytes = 0;
         return true;
+    }
+
+    /** The stored bytes of a Secret are never searched, even if they cannot be decoded. */
+    private ByteString searchedText(KeyValue kv) {
+        return decoder.decode(kv.getValue(), kv.getModRevision())
+                .filter(decoded -> decoded.getProblem().isEmpty() || decoded.getSecret())
+                .map(DecodedValue::getYaml)
+                .orElse(kv.getValue());
     }
 }

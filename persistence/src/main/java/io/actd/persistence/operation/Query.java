@@ -10,4 +10,9 @@ public interface Query extends Operation {
      * @throws io.actd.protocol.RequestException if the query is rejected
      */
     Result read(State state, Permissions caller);
+
+    /** Returns the heap that is reserved while {@link #read} runs, for a query that may need far more than a page of records. */
+    default long workingBytes() {
+        return 0;
+    }
 }

@@ -18,6 +18,7 @@ import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
+import io.actd.testkit.StoredObjects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,6 +110,26 @@ class SearchTest {
         assertEquals(
                 List.of(List.of(), List.of("z")), pages(search("", "needle").setValues(true)));
         assertEquals(List.of(List.of("z")), pages(search("", "z")));
+    }
+
+    @Test
+    void kubernetesObjects_matchTheirYamlWithoutSecrets() {
+        machine.put(put("1", "").setValue(StoredObjects.deployment(3, "web:1")));
+        machine.put(put("2", "").setValue(StoredObjects.secret("hunter")));
+        machine.put(put("3", "").setValue(StoredObjects.secret("hunter").concat(bytes("\0")))); // malformed
+        assertEquals(List.of(List.of("1")), pages(search("", "replicas: 3").setValues(true)));
+        assertEquals(List.of(List.of("2")), pages(search("", "password").setValues(true)));
+        for (var hidden : List.of("hunter", "aHVudGVy", "helm"))
+            assertEquals(List.of(List.of()), pages(search("", hidden).setValues(true)));
+    }
+
+    @Test
+    void expandingKubernetesObjects_endAPage() {
+        for (int i = 0; i < 5; i++)
+            machine.put(put("a" + i, "").setValue(StoredObjects.podWithEmptyContainers(200_000)));
+        machine.put("z", "needle");
+        assertEquals(
+                List.of(List.of(), List.of("z")), pages(search("", "needle").setValues(true)));
     }
 
     @Test

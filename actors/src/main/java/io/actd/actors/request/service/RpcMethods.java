@@ -34,6 +34,7 @@ import io.actd.persistence.state.history.Changes;
 import io.actd.persistence.state.history.RevisionAt;
 import io.actd.persistence.state.history.Undo;
 import io.actd.persistence.state.history.UndoPreview;
+import io.actd.persistence.state.kv.Decode;
 import io.actd.persistence.state.kv.DeleteRange;
 import io.actd.persistence.state.kv.Put;
 import io.actd.persistence.state.kv.Range;
@@ -94,6 +95,7 @@ import io.actd.protocol.election.ResignRequest;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.DecodeRequest;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipSetRequest;
@@ -206,6 +208,7 @@ add("TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), Cluste
                 UndoRequest.getDefaultInstance(),
                 undo -> undo.getDryRun() ? new UndoPreview(undo) : new Undo(undo));
         add("Search", SearchRequest.getDefaultInstance(), Search::new);
+        add("Decode", DecodeRequest.getDefaultInstance(), Decode::new);
         add("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new);
         add("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new);
         add("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new);

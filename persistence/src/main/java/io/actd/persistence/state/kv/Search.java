@@ -1,5 +1,6 @@
 package io.actd.persistence.state.kv;
 
+import io.actd.persistence.kubernetes.KubernetesDecoder;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
@@ -36,6 +37,11 @@ public record Search(SearchRequest request) implements Query {
     @Override
     public Cost cost(State state) {
         return Cost.PAGE;
+    }
+
+    @Override
+    public long workingBytes() {
+        return request.getValues() ? KubernetesDecoder.MAX_HEAP_BYTES : 0;
     }
 
     @Override

@@ -1,0 +1,79 @@
+// Has the member turn Kubernetes objects into YAML. The values of a page share requests.
+import { html, useMemo, useState } from './lib/preact.js';
+import { call } from './api.js';
+import { asText, fromBase64 } from './bytes.js';
+import { useQuery } from './components.js';
+
+const MAX_BATCH_VALUES = 100;
+const MAX_BATCH_BYTES = 256 << 10;
+const FINGERPRINT_KEY = btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(16))));
+
+/** The test of KubernetesDecoder. Such a value may be a Secret. */
+export const mayBeKubernetes = bytes =>
+  /^k8s(\0|:enc:)/.test(bytes) || (/^(\{|\xd9\xd9\xf7)/.test(bytes) && ['apiVersion', 'kind', 'metadata'].every(word => bytes.includes(word)));
+
+export const mayBeSecret = bytes => mayBeKubernetes(bytes) && /(\x12\x06|kind[^]{1,8})Secret/.test(bytes);
+
+/** The values without a response, oldest first. One request is in flight at a time. */
+const waiting = [];
+
+function decode(bytes, revision, options, signal) {
+  if (!mayBeKubernetes(bytes)) return {};
+  return new Promise((resolve, reject) => {
+    if (waiting.push({ bytes, revision, options: JSON.stringify(options), signal, resolve, reject }) === 1) setTimeout(sendWaiting);
+  });
+}
+
+async function sendWaiting() {
+  while (waiting.length) {
+    const [{ options, signal }] = waiting;
+    if (signal.aborted) {
+      waiting.shift().reject(signal.reason);
+      continue;
+    }
+    let total = 0;
+    const end = waiting.findIndex((next, i) => ((total += next.bytes.length) > MAX_BATCH_BYTES && i > 0) || i === MAX_BATCH_VALUES || next.options !== options);
+    const kvs = waiting.slice(0, end < 0 ? undefined : end).map(({ bytes, revision }) => ({ value: btoa(bytes), mod_revision: revision }));
+    try {
+      const { values } = await call('actd/decode', { kvs, options: JSON.parse(options) });
+      for (const value of values) waiting.shift().resolve({ ...value, yaml: asText(fromBase64(value.yaml)) });
+    } catch (error) {
+      for (const { reject } of waiting.splice(0, kvs.length)) reject(error);
+    }
+  }
+}
+
+/**
+ * Decodes one value with its mod revision, or the two of a diff. Returns { query, stale, toggles }.
+ * The query's data has a DecodedValue for each value, with its `bytes` and whether those must stay `hidden`.
+ * It is stale while it is that of earlier values. Other values hide a Secret again.
+ */
+export function useDecoded(values, revision) {
+  const inputs = useMemo(() => values, values);
+  const [revealed, reveal] = useState(null);
+  const [managedFields, setManagedFields] = useState(false);
+  const secrets = revealed === inputs;
+  const options = { show_secrets: secrets, show_managed_fields: managedFields, fingerprint_key: values.length > 1 ? FINGERPRINT_KEY : undefined };
+  const query = useQuery(signal => Promise.all(values.map(async bytes => {
+    const decoded = await decode(bytes, revision, options, signal);
+    return { ...decoded, bytes, hidden: decoded.secret && !secrets };
+  })), [inputs, revision, secrets, managedFields]);
+  const toggle = (label, checked, set) =>
+    html`<label class="inline"><input type="checkbox" checked=${checked} onChange=${() => set(!checked)} />${label}</label>`;
+  const toggles = html`
+    ${query.data?.some(({ secret }) => secret) && toggle('Show Secret', secrets, on => reveal(on ? inputs : null))}
+    ${query.data?.some(({ yaml }) => yaml) && toggle('Managed fields', managedFields, setManagedFields)}`;
+  return { query, toggles, stale: query.data?.some(({ bytes }, i) => bytes !== values[i]) };
+}
+
+/** The keys that enclose a line of YAML, such as spec.template.spec.containers. */
+export function pathOf(lines, index) {
+  const depthOf = line => line.match(/^[ -]*/)[0].length;
+  const path = [];
+  for (let i = index - 1, depth = depthOf(lines[index]); i >= 0 && depth > 0; i--) {
+    if (!lines[i] || depthOf(lines[i]) >= depth) continue;
+    depth = depthOf(lines[i]);
+    path.unshift(lines[i].slice(depth).replace(/:( .*)?$/, ''));
+  }
+  return path.join('.');
+}

@@ -1,0 +1,45 @@
+package io.actd.persistence.kubernetes;
+
+import java.io.IOException;
+
+/** Counts the heap that the decoding of one value takes. Nothing is ever refunded, so it also bounds the time. */
+final class DecodingBudget {
+    /** A map entry with the objects of its key and value. */
+    private static final int NODE_BYTES = 128;
+
+    private static final int MAX_DEPTH = 100;
+
+    /** The value is too large or too deep. */
+    static final class ExceededException extends IOException {}
+
+    private final long limitBytes;
+    private long usedBytes;
+
+    DecodingBudget(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    void chargeNode(int depth) throws ExceededException {
+        if (depth > MAX_DEPTH) throw new ExceededException();
+        charge(NODE_BYTES);
+    }
+
+    /** A string may have two bytes for each character, and the output is copied once. */
+    void chargeText(int length) throws ExceededException {
+        charge(2L * length);
+    }
+
+    /** For a further parser, or an exception with its stack trace. */
+    void chargeAttempt() throws ExceededException {
+        charge(16L * NODE_BYTES);
+    }
+
+    private void charge(long bytes) throws ExceededException {
+        usedBytes += bytes;
+        if (usedBytes > limitBytes) throw new ExceededException();
+    }
+
+    long usedBytes() {
+        return usedBytes;
+    }
+}
