@@ -6,6 +6,9 @@ import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.SpaceShortage;
+import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.history.EventRecorder;
+import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.watch.WatchHub;
@@ -121,11 +124,13 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void forwardLeadershipTransfer(long to, ResponseCallback callback){member.forwardLeadershipTransfer(to, callback);}
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
+        member.forwardLeadershipTransfer(to, callback);
+    }
 
-@Override
-public void transferLeadership(long to, ResponseCallback callback) {
-        member.transferLeadership(to, callback);
+    @Override
+    public void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback) {
+        member.transferLeadership(to, reason, callback);
     }
 
     @Override
@@ -239,5 +244,15 @@ public void transferLeadership(long to, ResponseCallback callback) {
     @Override
     public void whileOutOfService(Runnable listener) {
         outOfService = listener;
+    }
+
+    @Override
+    public EventRecorder events() {
+        return member.events();
+    }
+
+    @Override
+    public ReportExchange reports() {
+        return member.reports();
     }
 }

@@ -120,9 +120,7 @@ class ClusterStatusTest {
             assertEquals(Version.ACTD, each.getVersion());
         }
         assertEquals(1, healthy.getKeys());
-        awaitStatus(follower, "the three calls above are counted", now -> now.getRequests() == 3);
-        assertTrue(healthy.getRequestSeconds() > 0 && healthy.getFsyncs() > 0 && healthy.getFsyncSeconds() > 0);
-        assertTrue(healthy.getLeaderChanges() > 0 && healthy.getDbSizeQuota() > 0);
+        assertTrue(healthy.getDbSizeQuota() > 0);
         assertEquals("/apps/", healthy.getServicePrefix());
         assertTrue(Polling.await("the leader tells the TTL", TIMEOUT, INTERVAL, () -> Optional.of(ttl(follower))
                         .filter(ttl -> ttl > 0))

@@ -96,6 +96,8 @@ public enum EtcdError {
     STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt, it is being replaced"),
     /** Only in actd: a replica raises no alarm. Clients try another member. */
     REPLICA_NO_SPACE(149, 14, "actd: this replica is out of space: use another member"),
+    /** Only in actd. */
+    NO_REPORT(153, 14, "actd: that member is unreachable, or runs an older release"),
     /** Only in actd, where the request has certainly taken effect. Clients do not retry its code. */
     RESPONSE_DROPPED(90, 8, "etcdserver: the write was applied, but its response could not be sent"),
     DEADLINE_EXCEEDED(63, 4, "context deadline exceeded"),

@@ -27,8 +27,11 @@ public enum Feature {
     TENANT_QUOTAS(10, "0.1.1"),
     /** Stores keep large values in blob files. */
     BLOB_FILES(11, "0.1.1"),
-    /** The leader can manage the membership, and demote voters. Followers can forward a leadership transfer. */
-    MANAGED_MEMBERSHIP(12, "0.1.1");
+    /** The leader can manage the membership, and demote voters. */
+    MANAGED_MEMBERSHIP(12, "0.1.1"),
+
+    /** Members ask each other for their recent metrics and events, and forward leadership transfers. */
+    MEMBER_REPORTS(13, "0.1.1");
 
     private final int level;
     private final String since;

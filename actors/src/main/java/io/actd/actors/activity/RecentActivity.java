@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  */
 public final class RecentActivity {
     private static final int MAX_NAME_CHARS = 128;
+    private static final int MAX_CLIENTS = 100;
 
     private final LongSupplier clock;
     private final TumblingWindows<BusiestClients> clients;
@@ -53,6 +54,11 @@ public final class RecentActivity {
         if (!window.accepts(nanos)) return;
         var request = details.get().setClient(shortened(client).toString()).setSeconds(nanos / 1e9);
         window.add(new SlowestRequests.Entry(request.build(), nanos, nowNanos));
+    }
+
+    /** Returns the report for the API, without its header. */
+    public ClientActivityResponse report() {
+        return report(MAX_CLIENTS).build();
     }
 
     /** Returns the report without its header. Clients beyond {@code maxClients} are summed up as {@code others}. */

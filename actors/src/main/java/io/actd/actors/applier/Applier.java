@@ -203,7 +203,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 i++) {
             var entry = committed.remove();
             endBytes -= entry.payload().bytes().length;
-            var applied = state.apply(entry);
+            var applied = apply(entry);
             startNanos = recordLatency(applied, startNanos);
             if (applied.requestId() != 0) {
                 dependencies.metrics().applied(applied.requestId(), entry.index());
@@ -224,6 +224,14 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             term = state.appliedTerm();
             owner.tell(new TermStarted(term));
         }
+    }
+
+    private ApplyResult apply(Entry entry) {
+        var members = entry.type() == Entry.Type.CONF_CHANGE ? state.members().all() : null;
+        var applied = state.apply(entry);
+        if (members == null) dependencies.events().onCommand(entry, applied);
+        else dependencies.events().onConfChange(entry, members);
+        return applied;
     }
 
     /** Only the member whose client is waiting reads the response's key-values. */
@@ -277,7 +285,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void install(ReceivedSnapshot snapshot) {
+        boolean wasCorrupt = state.isCorrupt();
         var replaced = state.install(snapshot.state());
+        dependencies.events().onSnapshotInstalled(wasCorrupt);
         membership = state.membership();
         term = state.appliedTerm();
         pending.disableRetriesUpTo(term);

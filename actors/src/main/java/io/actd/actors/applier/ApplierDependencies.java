@@ -1,6 +1,7 @@
 package io.actd.actors.applier;
 
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.history.EventRecorder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
@@ -20,7 +21,8 @@ public record ApplierDependencies(
         ReadExecutor readExecutor,
         Actors actors,
         Environment environment,
-        MemberMetrics metrics) {
+        MemberMetrics metrics,
+        EventRecorder events) {
     /** The actors that receive the results of applying: watch events, lease changes and flush batches. */
     public record Actors(
             ActorRef<WatchHub.Command> watchHub,

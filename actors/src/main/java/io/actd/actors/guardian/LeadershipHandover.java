@@ -1,5 +1,6 @@
 package io.actd.actors.guardian;
 
+import io.actd.actors.history.ElectionRecorder;
 import io.actd.protocol.Outcome;
 import java.time.Duration;
 import java.util.Set;
@@ -97,7 +98,10 @@ final class LeadershipHandover extends AbstractMatchingBehavior<LeadershipHandov
         long transferee = connections.longestConnected(eligible).orElse(0);
         var self = getContext().getSelf();
         if (caughtUp.contains(transferee))
-            member.transferLeadership(transferee, outcome -> self.tell(new TransferEnded(transferee, outcome)));
+            member.transferLeadership(
+                    transferee,
+                    ElectionRecorder.Transfer.SHUTDOWN,
+                    outcome -> self.tell(new TransferEnded(transferee, outcome)));
         else timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
         return this;
     }

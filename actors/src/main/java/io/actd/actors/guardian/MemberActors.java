@@ -7,6 +7,7 @@ import io.actd.actors.applier.ReadExecutor;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.history.ReportExchange;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
@@ -95,6 +96,7 @@ final class MemberActors {
         var environment = dependencies.environment();
         var metrics = dependencies.metrics();
 
+        facade.events().onStarted(config.self().getName());
         var routes = new PeerMessageRouter(facade);
         this.peers = dependencies.network().open(context, identity, routes);
         this.peerList = new PeerListUpdater(
@@ -118,7 +120,14 @@ final class MemberActors {
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
         var statuses = new StatusExchange(facade, config.reconfiguration(), peers, context.getSystem());
-        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses));
+        var reports = new ReportExchange(
+                facade,
+                facade.events().history(),
+                facade.connections(),
+                peers,
+                config.electionTimeout(),
+                context.getSystem());
+        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses, reports));
         this.corruptionChecker = context.spawn(
                 Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
                 "corruption-checker",
@@ -129,6 +138,7 @@ final class MemberActors {
                 receiver,
                 corruptionChecker,
                 statuses,
+                reports,
                 peerList::introduce,
                 startMembershipManager(raftNode)));
         var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk(), facade::onSpaceChecked);
@@ -136,8 +146,7 @@ final class MemberActors {
                 Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
                 "space-monitor",
                 StoreFlusher.dispatcher());
-        this.publisher = spawnRestarting(
-                AttributePublisher.create(facade, config, () -> guardian.tell(Member.Published.INSTANCE)), "publisher");
+        this.publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
@@ -150,6 +159,11 @@ final class MemberActors {
             facade.publish(reachability);
             manager.tell(MembershipManager.ReachabilityChanged.INSTANCE);
         };
+    }
+
+    private void onPublished() {
+        facade.events().onCaughtUp();
+        guardian.tell(Member.Published.INSTANCE);
     }
 
     private WatchSettings watchSettings() {
@@ -206,7 +220,8 @@ final class MemberActors {
                 new ReadExecutor(context.getSystem().executionContext()),
                 new ApplierDependencies.Actors(watchHub, lessor, flusher),
                 dependencies.environment(),
-                dependencies.metrics());
+                dependencies.metrics(),
+                facade.events());
         var snapshots = new SnapshotSource(
                 state,
                 identity,
@@ -230,6 +245,8 @@ final class MemberActors {
     /** Called on the Raft node's thread. */
     private void onStatus(RaftStatus status) {
         var before = facade.status();
+        if (before.leader() != status.leader() || before.term() != status.term())
+            facade.events().elections().onStatus(status);
         facade.publish(status);
         if (before.leader() != status.leader()) peers.leader(status.leader());
         if (before.leader() != status.leader() || before.role() != status.role())
@@ -256,9 +273,10 @@ final class MemberActors {
 
     /** Notifies the peers that this member is stopping. Nothing may be sent afterwards. */
     void announceLeaving() {
+        var events = facade.events().onLeaving();
         for (var other : files.state().members().all()) {
             if (other.getID() != identity.memberId()) {
-                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID()));
+                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID(), events));
             }
         }
     }

@@ -11,6 +11,10 @@ import io.actd.actors.api.SpaceShortage;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.history.EventRecorder;
+import io.actd.actors.history.RecentHistory;
+import io.actd.actors.history.ReportExchange;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
@@ -33,6 +37,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.List;
@@ -70,7 +75,8 @@ final class MemberFacade implements MemberApi {
             ActorRef<Lessor.Command> lessor,
             ActorRef<StoreFlusher.Command> flusher,
             ActorRef<LeaderForwarder.Command> forwarder,
-            StatusExchange statuses) {}
+            StatusExchange statuses,
+            ReportExchange reports) {}
 
     private final long memberId;
     private final long clusterId;
@@ -91,6 +97,7 @@ final class MemberFacade implements MemberApi {
     private volatile @Nullable DiskIdentity disk;
     private volatile @Nullable StateMachine state;
     private volatile @Nullable AppliedLog log;
+    private volatile @Nullable EventRecorder events;
     private volatile @Nullable ActorRefs actors;
     private volatile Reachability reachability = Reachability.NONE;
     private volatile @Nullable SpaceShortage shortage;
@@ -121,6 +128,7 @@ final class MemberFacade implements MemberApi {
     void open(StateMachine applied, Wal wal, DiskIdentity on) {
         log = new AppliedLog(applied, wal, on.incarnation().id());
         disk = on;
+        events = new EventRecorder(applied, memory, new RecentHistory(memberId, clock));
         state = applied;
     }
 
@@ -271,10 +279,13 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void forwardLeadershipTransfer(long to, ResponseCallback callback){forward(MoveLeaderRequest.newBuilder().setTargetID(to), callback);}
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
+        forward(MoveLeaderRequest.newBuilder().setTargetID(to), callback);
+    }
 
-@Override
-public void transferLeadership(long to, ResponseCallback callback) {
+    @Override
+    public void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback) {
+        events().elections().onTransfer(reason);
         submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }
 
@@ -426,5 +437,15 @@ public void transferLeadership(long to, ResponseCallback callback) {
     @Override
     public void afterFlush(Runnable whenDone) {
         actors().flusher().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
+    }
+
+    @Override
+    public EventRecorder events() {
+        return Objects.requireNonNull(events, "the member is not open yet");
+    }
+
+    @Override
+    public ReportExchange reports() {
+        return actors().reports();
     }
 }

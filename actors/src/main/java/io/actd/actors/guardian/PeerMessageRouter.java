@@ -3,6 +3,7 @@ package io.actd.actors.guardian;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.forwarding.LeaderForwarder;
+import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.actors.peer.PeerAddress;
@@ -35,6 +36,7 @@ final class PeerMessageRouter implements PeerListener {
             ActorRef<SnapshotReceiver.Command> receiver,
             ActorRef<CorruptionChecker.Command> corruption,
             StatusExchange statuses,
+            ReportExchange reports,
             Consumer<PeerAddress> introductions,
             Consumer<Reachability> reachability) {}
 
@@ -68,6 +70,7 @@ final class PeerMessageRouter implements PeerListener {
                 batch.responses().forEach(this::onMessage);
             }
             case PeerMessage.Leaving leaving -> {
+                member.events().onPeerLeaving(leaving.events());
                 connections.recordShutdown(leaving.from());
 
                 to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
@@ -82,6 +85,8 @@ final class PeerMessageRouter implements PeerListener {
             }
             case PeerMessage.StatusRequest request -> to.statuses().onRequest(request);
             case PeerMessage.StatusResponse response -> to.statuses().onResponse(response);
+            case PeerMessage.ReportRequest request -> to.reports().onRequest(request);
+            case PeerMessage.ReportResponse response -> to.reports().onResponse(response);
             case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));

@@ -99,7 +99,7 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
         this.disk = disk;
         this.onChecked = onChecked;
         this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
-        this.reserveBytes = Math.max(config.diskReserveBytes(), MIN_RESERVE_BYTES);
+        this.reserveBytes = reserveBytes(config);
         this.quotaBytes = config.quotaBytes();
         timers.startTimerWithFixedDelay(Tick.INSTANCE, INTERVAL);
     }
@@ -113,6 +113,11 @@ public final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Co
             MemberApi member, MemberConfig config, Disk disk, Consumer<@Nullable SpaceShortage> onChecked) {
         return Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new SpaceMonitor(context, timers, member, config, disk, onChecked)));
+    }
+
+    /** Returns the free space below which a disk counts as full; 0 if it is not monitored. */
+    public static long reserveBytes(MemberConfig config) {
+        return config.diskReserveBytes() > 0 ? Math.max(config.diskReserveBytes(), MIN_RESERVE_BYTES) : 0;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.actd.actors.managed;
 
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
@@ -204,7 +205,7 @@ public final class MembershipManager extends AbstractMatchingBehavior<Membership
                 .build();
         ResponseCallback completed = outcome -> self.tell(new Completed(polled.tracker(), event, outcome));
         if (decision.action() == MembershipEvent.Action.TRANSFER_LEADERSHIP) {
-            member.transferLeadership(event.getMemberId(), completed);
+            member.transferLeadership(event.getMemberId(), ElectionRecorder.Transfer.MANAGED, completed);
             return;
         }
         var change = ManagedChange.newBuilder()

@@ -6,6 +6,9 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.history.EventRecorder;
+import io.actd.actors.history.ReportExchange;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
@@ -54,10 +57,10 @@ public interface MemberApi extends ProposalApi, ReadApi {
      * Transfers leadership to voter {@code to} and responds with a {@code MoveLeaderResponse} once it is the leader
      * (spec MT-12).
      */
-    void transferLeadership(long to, ResponseCallback callback);
+    void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback);
 
-/** Has the leader, which may be another member, run {@link #transferLeadership}. */
-void forwardLeadershipTransfer(long to, ResponseCallback callback);
+    /** Has the leader, which may be another member, run {@link #transferLeadership}. */
+    void forwardLeadershipTransfer(long to, ResponseCallback callback);
 
     /** The peers that are connected to this member. */
     PeerConnections connections();
@@ -79,6 +82,12 @@ void forwardLeadershipTransfer(long to, ResponseCallback callback);
                             list.add(status.toBuilder().setMember(each).build()));
         return all.thenApply(ImmutableList.Builder::build);
     }
+
+    /** Returns the recorder of this member's events, and through it the recent history. */
+    EventRecorder events();
+
+    /** Returns the source of all members' reports. */
+    ReportExchange reports();
 
     /** Returns Pekko Cluster's current view of the peers. */
     default Reachability reachability() {

@@ -11,6 +11,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
@@ -90,7 +91,12 @@ final class MessageCodec {
                         .setAwaitsHandover(m.status().getAwaitsHandover())
                         .setProblem(m.status().getProblem())
                         .setManaged(m.status().getManaged());
-            case PeerMessage.Leaving m -> out.setLeaving(EMPTY);
+            case PeerMessage.Leaving m ->
+                out.setLeaving(PeerProto.Leaving.newBuilder().addAllEvents(m.events()));
+            case PeerMessage.ReportRequest m ->
+                out.getReportRequestBuilder().setId(m.id()).setAfter(m.after());
+            case PeerMessage.ReportResponse m ->
+                out.getReportResponseBuilder().setId(m.id()).setReport(m.report());
             case PeerMessage.HashRequest m ->
                 out.setHashRequest(PeerProto.HashRequest.newBuilder()
                         .setRevision(m.revision())
@@ -282,7 +288,19 @@ final class MessageCodec {
                         .setManaged(m.getManaged());
                 yield new PeerMessage.StatusResponse(from, to, status.build());
             }
-            case LEAVING -> new PeerMessage.Leaving(from, to);
+            case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving().getEventsList());
+            case REPORT_REQUEST ->
+                new PeerMessage.ReportRequest(
+                        from,
+                        to,
+                        in.getReportRequest().getId(),
+                        in.getReportRequest().getAfter());
+            case REPORT_RESPONSE ->
+                new PeerMessage.ReportResponse(
+                        from,
+                        to,
+                        in.getReportResponse().getId(),
+                        in.getReportResponse().getReport());
             case HASH_REQUEST -> {
                 var m = in.getHashRequest();
                 yield new PeerMessage.HashRequest(from, to, m.getRevision(), m.getCompactedRevision(), m.getUrgent());
@@ -332,7 +350,7 @@ final class MessageCodec {
                 case LEASE_KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(in.getLeaseKeepAlive());
                 case LEASE_TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(in.getLeaseTimeToLive());
                 case MOVE_LEADER -> MoveLeaderRequest.parseFrom(in.getMoveLeader());
-case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
+                case MEMBER_PROMOTE -> MemberPromoteRequest.parseFrom(in.getMemberPromote());
                 case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
             };
         } catch (InvalidProtocolBufferException e) {

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.extension.ClusterEvent;
+import io.actd.protocol.extension.HistoryPosition;
 import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
@@ -111,8 +114,14 @@ public sealed interface PeerMessage {
     /** What the sender reports about itself: all fields of the status but {@code member} and {@code reachable}. */
     record StatusResponse(long from, long to, MemberStatus status) implements PeerMessage {}
 
-    /** The sender is shutting down gracefully. This is its last message. */
-    record Leaving(long from, long to) implements PeerMessage {}
+    /** Asks the receiver for its report, with the samples and events after a position. */
+    record ReportRequest(long from, long to, long id, HistoryPosition after) implements PeerMessage {}
+
+    /** The response to the {@link ReportRequest} with this ID. */
+    record ReportResponse(long from, long to, long id, MemberReport report) implements PeerMessage {}
+
+    /** The sender is shutting down gracefully. This is its last message, with the events that only it knows. */
+    record Leaving(long from, long to, List<ClusterEvent> events) implements PeerMessage {}
 
     /**
      * The leader is overloaded and rejected these commands, which the receiver forwarded. They are in no log.

@@ -104,17 +104,4 @@ public interface RequestMetrics {
 
     /** Counts a client that exceeded a limit. */
     default void recordLimitExceeded(Limit limit) {}
-
-    /**
-     * Counts and durations since the member started.
-     *
-     * @param requests completed unary calls, except those that wait by design: Lock, Campaign and ClusterStatus
-     * @param fsyncs syncs of the WAL
-     */
-    record Totals(long requests, double requestSeconds, long fsyncs, double fsyncSeconds, long leaderChanges) {}
-
-    /** Returns the figures that ClusterStatus reports. */
-    default Totals totals() {
-        return new Totals(0, 0, 0, 0, 0);
-    }
 }

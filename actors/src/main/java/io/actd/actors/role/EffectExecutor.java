@@ -3,6 +3,7 @@ package io.actd.actors.role;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.Applier;
+import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSenders;
@@ -94,7 +95,10 @@ final class EffectExecutor {
                 case Effect.Appended appended -> {}
                 // The behaviors read the new role from the status, which is already published.
                 case Effect.RoleChanged changed -> {}
-                case Effect.DiskStalled stalled -> logDiskStall(stalled.to());
+                case Effect.DiskStalled stalled -> {
+                    dependencies.events().elections().onTransfer(ElectionRecorder.Transfer.STALLED_DISK);
+                    logDiskStall(stalled.to());
+                }
                 case Effect.TransferEnded ended -> requests.transfers().complete(ended.to(), ended.completed());
                 case Effect.ReadLog read -> dependencies.walReader().tell(new WalReader.Read(read, walReadAdapter));
                 case Effect.SendSnapshot send -> senders.start(send.peer());

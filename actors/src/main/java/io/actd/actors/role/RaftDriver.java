@@ -14,6 +14,7 @@ import io.actd.raft.Message;
 import io.actd.raft.Raft;
 import io.actd.raft.RecoveredState;
 import io.actd.raft.SnapshotMetadata;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -39,6 +40,10 @@ final class RaftDriver {
     private final LivenessAnnouncer announcer;
     private final InitialTickAdvance tickAdvance;
     private final TickCoalescer tickCoalescer;
+
+    /** The peers that have asked for a snapshot, until it is sent. */
+    private final Set<Long> corruptPeers = new HashSet<>();
+
     private @Nullable Raft raft;
 
     RaftDriver(
@@ -154,6 +159,7 @@ final class RaftDriver {
 
     void stopLeading() {
         effects.stopLeading();
+        corruptPeers.clear();
         dependencies.applier().actors().lessor().tell(Lessor.Demoted.INSTANCE);
     }
 
@@ -164,11 +170,16 @@ final class RaftDriver {
             effects.heartbeats().onResponse(response);
             dependencies.connections().recordHeartbeatResponse(response.from());
         }
-        if (message instanceof Message.TimeoutNow) batcher().onLeadershipTransfer(message.term() + 1);
-        if (message instanceof Message.RequestVote vote && vote.leadershipTransfer())
-            batcher().onLeadershipTransfer(vote.term());
+        if (message instanceof Message.TimeoutNow) onCampaign(message.term() + 1, true);
+        if (message instanceof Message.RequestVote vote && !vote.preVote())
+            onCampaign(vote.term(), vote.leadershipTransfer());
         if (!(message instanceof Message.ForwardedProposal proposal)) feed(new Event.Receive(message));
         else if (!status().isLeader() || deduplicator.accept(proposal, false)) submitForwarded(proposal);
+    }
+
+    private void onCampaign(long term, boolean isTransfer) {
+        if (isTransfer) batcher().onLeadershipTransfer(term);
+        dependencies.events().elections().onCampaign(term, isTransfer);
     }
 
     private void onResent(Message.ForwardedProposal proposal) {
@@ -261,12 +272,17 @@ final class RaftDriver {
     }
 
     private void onSendSnapshot(long peer) {
-        if (status().isLeader() && !dependencies.state().isCorrupt())
+        if (status().isLeader() && !dependencies.state().isCorrupt()) {
+            corruptPeers.add(peer);
             effects.senders().startIfIdle(peer);
+        }
     }
 
     private void onSnapshotSent(SnapshotSender.Finished finished) {
         if (effects.senders().onFinished(finished)) {
+            dependencies
+                    .events()
+                    .onSnapshotSent(finished.peer(), finished.delivered(), corruptPeers.remove(finished.peer()));
             feed(new Event.SnapshotSent(finished.peer(), finished.metadata(), finished.delivered()));
         }
     }

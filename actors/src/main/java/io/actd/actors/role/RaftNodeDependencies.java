@@ -5,6 +5,7 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.ApplierDependencies;
 import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.history.EventRecorder;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -55,5 +56,9 @@ public record RaftNodeDependencies(
 
     MemberMetrics metrics() {
         return applier.metrics();
+    }
+
+    EventRecorder events() {
+        return applier.events();
     }
 }

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.history.EventRecorder;
+import io.actd.actors.history.RecentHistory;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.BackendClosedException;
@@ -92,7 +94,8 @@ class SnapshotInstallTest {
                         new ReadExecutor(Runnable::run),
                         new ApplierDependencies.Actors(hub.ref(), lessor.ref(), flusher),
                         environment,
-                        MemberMetrics.NONE),
+                        MemberMetrics.NONE,
+                        new EventRecorder(state, environment.memory(), new RecentHistory(1, environment.clock()))),
                 owner.ref()));
     }
 

@@ -15,6 +15,7 @@ import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.guardian.Member;
+import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -303,7 +304,7 @@ final class TestMember {
     }
 
     CompletableFuture<Outcome> transferTo(long to) {
-        return ask(callback -> api().transferLeadership(to, callback));
+        return ask(callback -> api().transferLeadership(to, ElectionRecorder.Transfer.REQUESTED, callback));
     }
 
     /** The values put to that key from a revision on, as a watch on this member reports them. */

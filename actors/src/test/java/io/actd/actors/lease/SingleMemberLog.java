@@ -5,6 +5,9 @@ import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.history.ElectionRecorder;
+import io.actd.actors.history.EventRecorder;
+import io.actd.actors.history.ReportExchange;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.watch.WatchHub;
@@ -250,10 +253,12 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void forwardLeadershipTransfer(long to, ResponseCallback callback){transferLeadership(to, callback);}
+    public void forwardLeadershipTransfer(long to, ResponseCallback callback) {
+        throw new AssertionError("unexpected leadership transfer");
+    }
 
-@Override
-public void transferLeadership(long to, ResponseCallback callback) {
+    @Override
+    public void transferLeadership(long to, ElectionRecorder.Transfer reason, ResponseCallback callback) {
         throw new AssertionError("unexpected leadership transfer");
     }
 
@@ -365,5 +370,15 @@ public void transferLeadership(long to, ResponseCallback callback) {
     @Override
     public void close() {
         state.close();
+    }
+
+    @Override
+    public EventRecorder events() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ReportExchange reports() {
+        throw new UnsupportedOperationException();
     }
 }

@@ -8,7 +8,11 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.extension.ClusterEvent;
+import io.actd.protocol.extension.HistoryPosition;
 import io.actd.protocol.extension.MemberStatus;
+import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import io.actd.raft.Membership;
@@ -61,7 +65,13 @@ final class SampleMessages {
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY),
                 new PeerMessage.SnapshotAck(1, 2, 55, 4, true, ""),
                 new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer"),
-                new PeerMessage.Leaving(1, 2),
+                new PeerMessage.Leaving(1, 2, List.of()),
+                new PeerMessage.Leaving(
+                        1, 2, List.of(ClusterEvent.newBuilder().setId("7").build())),
+                new PeerMessage.ReportRequest(
+                        1, 2, -3, HistoryPosition.newBuilder().setSequence(4).build()),
+                new PeerMessage.ReportResponse(
+                        1, 2, -3, MemberReport.newBuilder().setUnixMillis(5).build()),
                 new PeerMessage.StatusRequest(1, 2),
                 new PeerMessage.StatusResponse(
                         1,
@@ -87,7 +97,9 @@ final class SampleMessages {
                         1, 2, new ServerVersion(3, 6), List.of("http://10.0.0.1:2380", "http://[::1]:2380")),
                 new LeaderRequest(
                         1, 2, 8, LeaseKeepAliveRequest.newBuilder().setID(5).build()),
-                new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),new LeaderRequest(1, 2, 8, MoveLeaderRequest.newBuilder().setTargetID(5).build()),
+                new LeaderRequest(1, 2, 8, LeaseTimeToLiveRequest.getDefaultInstance()),
+                new LeaderRequest(
+                        1, 2, 8, MoveLeaderRequest.newBuilder().setTargetID(5).build()),
                 new LeaderRequest(
                         1, 2, 8, MemberPromoteRequest.newBuilder().setID(5).build()),
                 new LeaderResponse(1, 2, 8, ByteString.copyFromUtf8("a"), null),

@@ -69,9 +69,9 @@ class TcpNetworkTest {
         for (var message : sent) assertEquals(message, two.receive());
         one.await(() -> one.toPeers.usedBytes() == 0);
 
-        one.transport.send(new PeerMessage.Leaving(1, 2));
+        one.transport.send(new PeerMessage.Leaving(1, 2, List.of()));
         one.close();
-        assertEquals(new PeerMessage.Leaving(1, 2), two.receive());
+        assertEquals(new PeerMessage.Leaving(1, 2, List.of()), two.receive());
     }
 
     @Test

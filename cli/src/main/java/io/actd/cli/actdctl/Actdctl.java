@@ -71,6 +71,7 @@ public final class Actdctl extends CommandGroup {
         COMMANDS.put("lock", LockCommand::new);
         COMMANDS.put("elect", ElectCommand::new);
         COMMANDS.put("service", ServiceCommands::new);
+        COMMANDS.put("doctor", DoctorCommand::new);
         COMMANDS.put("cluster", ClusterCommands::new);
         COMMANDS.put("member", MemberCommands::new);
         COMMANDS.put("endpoint", EndpointCommands::new);

@@ -2,7 +2,7 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.ActivityPoller.Report;
-import io.actd.cli.common.ByteSizes;
+import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ClientLoad;
 import io.actd.protocol.extension.SlowRequest;
 import java.util.ArrayList;

@@ -21,6 +21,12 @@ final class BackupMetrics {
         progressSeconds = time.getEpochSecond();
     }
 
+    /** The age of the newest state that the destination has; -1 if nothing was saved yet. */
+    long ageMillis() {
+        long saved = progressSeconds;
+        return saved <= 0 ? -1 : Math.max(0, System.currentTimeMillis() - saved * 1000);
+    }
+
     void recordSnapshotFailure() {
         snapshotFailures.incrementAndGet();
     }

@@ -244,7 +244,7 @@ final class BackupRecorder {
             var response = next(stream, unforced ? 0 : TICK_NANOS);
             // Not every entry has an event.
             if (response == null && !unforced && file != null && entries != null)
-                unforced = entries.fetch(client, this::append);
+                unforced = entries.fetch(client, metrics(), this::append);
             long nanos = System.nanoTime();
             if (unforced && (response == null || nanos - unforcedNanos > FORCE_NANOS)) {
                 Objects.requireNonNull(file).force();
@@ -299,7 +299,7 @@ final class BackupRecorder {
         if (entries == null) saveLeases(client, response);
         else if (response.getEventsCount() > 0) {
             long revision = response.getEventsList().getLast().getKv().getModRevision();
-            entries.fetchThrough(revision, client, this::append);
+            entries.fetchThrough(revision, client, metrics(), this::append);
         }
         try {
             revisions.add(response, (event, sub) -> {});

@@ -1,10 +1,10 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;

@@ -27,17 +27,15 @@ final class LogFetcher {
     /** Starts at the end of the server's log. Returns null if the server does not serve its log, like etcd. */
     static @Nullable LogFetcher atEnd(RpcClient client) {
         try {
-            return new LogFetcher(read(client, 0));
+            return new LogFetcher(readEnd(client));
         } catch (RpcException e) {
             if (e.code() == RpcException.UNIMPLEMENTED) return null;
             throw e;
         }
     }
 
-    private static ReadLogResponse read(RpcClient client, long afterIndex) {
-        return client.call(
-                ExtensionGrpc.getReadLogMethod(),
-                ReadLogRequest.newBuilder().setAfterIndex(afterIndex).build());
+    private static ReadLogResponse readEnd(RpcClient client) {
+        return client.call(ExtensionGrpc.getReadLogMethod(), ReadLogRequest.getDefaultInstance());
     }
 
     /** Returns an empty page that ends where the next one begins. */
@@ -49,22 +47,24 @@ final class LogFetcher {
     }
 
     /** Fetches the entry that wrote this revision, unless it has it. It ends even if writes arrive faster than pages. */
-    void fetchThrough(long revision, RpcClient client, BackupJobs.RecordSink records)
+    void fetchThrough(long revision, RpcClient client, BackupMetrics progress, BackupJobs.RecordSink records)
             throws IOException, HistoryGapException {
         while (revision > Math.max(last.getAppliedRevision(), coveredRevision)) {
-            fetch(client, records);
-            var end = last.getAppliedRevision() > 0 ? last : read(client, 0);
-            while (AppliedLog.lastIndex(last) < AppliedLog.lastIndex(end)) fetch(client, records);
+            fetch(client, progress, records);
+            var end = last.getAppliedRevision() > 0 ? last : readEnd(client);
+            while (AppliedLog.lastIndex(last) < AppliedLog.lastIndex(end)) fetch(client, progress, records);
             coveredRevision = end.getAppliedRevision();
         }
     }
 
     /** Fetches one page, and returns whether it had entries, in which case it was appended. */
-    boolean fetch(RpcClient client, BackupJobs.RecordSink records) throws IOException, HistoryGapException {
+    boolean fetch(RpcClient client, BackupMetrics progress, BackupJobs.RecordSink records)
+            throws IOException, HistoryGapException {
         if (last.getAppliedRevision() > 0) LockSupport.parkNanos(dueNanos - System.nanoTime());
         dueNanos = System.nanoTime() + MIN_INTERVAL_NANOS;
         long index = AppliedLog.lastIndex(last);
-        var page = read(client, index);
+        var request = ReadLogRequest.newBuilder().setAfterIndex(index).setBackupAgeMillis(progress.ageMillis());
+        var page = client.call(ExtensionGrpc.getReadLogMethod(), request.build());
         if (page.getIncarnation() != last.getIncarnation())
             throw new HistoryGapException("the cluster has another log: the store was restored");
         if (page.getAfterIndex() != index)

@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
+import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaListRequest;

@@ -1,11 +1,11 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
-import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.ByteSizes;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.KVGrpc;

@@ -1,6 +1,6 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.common.ByteSizes;
+import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;

@@ -1,8 +1,8 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.LocalCommand;
 import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.ByteSizes;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;

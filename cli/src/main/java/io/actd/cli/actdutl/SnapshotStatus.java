@@ -1,8 +1,8 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.Table;
 import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.ByteSizes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.actd.cli.common;
 
+import io.actd.protocol.ByteSizes;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

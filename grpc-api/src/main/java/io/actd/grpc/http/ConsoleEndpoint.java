@@ -46,6 +46,8 @@ final class ConsoleEndpoint {
             "app.js",
             "auth.js",
             "bytes.js",
+            "charts.js",
+            "clients.js",
             "code.js",
             "components.js",
             "editor.js",
@@ -69,14 +71,22 @@ final class ConsoleEndpoint {
     private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.19/";
     /** The versions are those in the POM. */
     private static final Map<String, String> LIBRARIES = Map.of(
-            "lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
-            "lib/codemirror.js", CODEMIRROR + "lib/codemirror.js",
-            "lib/codemirror.css", CODEMIRROR + "lib/codemirror.css",
-            "lib/codemirror-json.js", CODEMIRROR + "mode/javascript/javascript.js",
-            "lib/codemirror-yaml.js", CODEMIRROR + "mode/yaml/yaml.js",
-            "lib/uplot.js", "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.esm.js",
-            "lib/uplot.css", "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css",
-            "lib/diff.js", "/META-INF/resources/webjars/diff/5.1.0/lib/index.mjs");
+            "lib/preact.js",
+            "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
+            "lib/codemirror.js",
+            CODEMIRROR + "lib/codemirror.js",
+            "lib/codemirror.css",
+            CODEMIRROR + "lib/codemirror.css",
+            "lib/codemirror-json.js",
+            CODEMIRROR + "mode/javascript/javascript.js",
+            "lib/codemirror-yaml.js",
+            CODEMIRROR + "mode/yaml/yaml.js",
+            "lib/uplot.js",
+            "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.esm.js",
+            "lib/uplot.css",
+            "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css",
+            "lib/diff.js",
+            "/META-INF/resources/webjars/diff/5.1.0/lib/index.mjs");
 
     /** Keys and values are untrusted. With Trusted Types and no policy, the browser rejects all HTML from strings. */
     private static final List<HttpHeader> HEADERS = List.of(

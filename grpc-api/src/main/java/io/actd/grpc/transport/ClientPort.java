@@ -247,6 +247,11 @@ public final class ClientPort {
         return all.usedBytes() > all.limitBytes() / 2;
     }
 
+    /** The number of open connections. */
+    public int connectionCount() {
+        return connections.size();
+    }
+
     /** The TCP port; if port 0 was requested, the one that the system chose. */
     public int port() {
         return ((InetSocketAddress) address).getPort();

@@ -4,7 +4,6 @@ import { fromBase64, intersect, prefixOf, prefixRange, rangeFields } from './byt
 const TIMEOUT_MILLIS = 30_000;
 const STATUS_TIMEOUT_MILLIS = 4000;
 const POLL_MILLIS = 1000;
-const MAX_SAMPLES = 300;
 const PERMISSION_DENIED = 7;
 const UNAUTHENTICATED = 16;
 
@@ -15,8 +14,6 @@ export const state = {
   /** The latest ClusterStatus, and why the call after it failed. */
   status: null,
   statusError: null,
-  /** Recent statuses, each with its time in `seconds`. */
-  samples: [],
   /** Counts the writes and logins of this page, after which all queries run again. */
   generation: 0,
   onChange() {},
@@ -170,8 +167,7 @@ export async function pollStatus() {
   if (!state.needsLogin) {
     try {
       const status = await call('actd/status', {}, { timeout: STATUS_TIMEOUT_MILLIS });
-      const samples = [...state.samples.slice(1 - MAX_SAMPLES), { ...status, seconds: Date.now() / 1000 }];
-      update({ status, samples, statusError: null });
+      update({ status, statusError: null });
     } catch (statusError) {
       if (!statusError.tokenRejected) update({ statusError });
     }

@@ -3,6 +3,7 @@ import { html, render, useErrorBoundary, useState } from './lib/preact.js';
 import { login, logout, pollStatus, state } from './api.js';
 import { Empty, ErrorNotice, Icon, currentRoute, go, link, useAction } from './components.js';
 import { Access } from './access.js';
+import { Clients } from './clients.js';
 import { History } from './history.js';
 import { Keys } from './keys.js';
 import { Leases } from './leases.js';
@@ -13,6 +14,7 @@ import { Usage } from './usage.js';
 
 const PAGES = [
   { id: 'overview', title: 'Overview', view: Overview },
+  { id: 'clients', title: 'Clients', view: Clients },
   { id: 'keys', title: 'Keys', view: Keys },
   { id: 'usage', title: 'Usage', view: Usage },
   { id: 'history', title: 'History', view: History },

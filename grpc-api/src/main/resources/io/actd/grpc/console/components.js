@@ -176,6 +176,7 @@ export const PermittedPrefixes = ({ page }) => state.user?.readable && html`<p c
 
 const ICONS = {
   overview: 'M2 12h4l3-8 6 16 3-8h4',
+  clients: 'M4 8h15m-4-4 4 4-4 4M20 16H5m4-4-4 4 4 4',
   keys: 'M3 6a1 1 0 0 1 1-1h5l2 3h9a1 1 0 0 1 1 1v9a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1z',
   usage: 'M5 20v-8M12 20V4M19 20V9',
   history: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18M12 7v5l3 2',

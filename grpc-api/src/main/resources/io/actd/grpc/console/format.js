@@ -6,6 +6,8 @@ export const plural = (number = 0, noun) => `${count(number)} ${noun}${Number(nu
 
 export const decimal = (number = 0) => number.toLocaleString('en-US', { maximumFractionDigits: number < 1 ? 2 : number < 100 ? 1 : 0 });
 
+export const millis = (seconds = 0) => `${decimal(1000 * seconds)} ms`;
+
 /** In powers of 1000, like actdctl. */
 export function size(bytes = 0) {
   const power = Math.max(0, Math.min(4, Math.floor(Math.log10(Number(bytes)) / 3)));

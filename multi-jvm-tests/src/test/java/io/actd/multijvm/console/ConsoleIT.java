@@ -32,12 +32,16 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("#health", "Healthy: " + name(leader()) + " leads, 3 of 3", "1 member may still fail");
         browser.sees("#members tr", name(follower), "this one", "Follower", "Reachable");
         put("overview", "");
-        browser.sees(".chart:has(canvas)", "Mean latency", " ms");
+        browser.sees(".chart:has(canvas)", "Heap in use", " MB");
+        browser.sees(".legend", "m1", "m2", "m3");
+        browser.sees("#events tr", "became the leader of term");
 
         var id = call("maintenance/status", "{}").at("/header/member_id").asText();
         call("maintenance/alarm", "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
         try {
-            browser.sees(".notice", "NOSPACE " + name(follower));
+            browser.sees(".finding", "NOSPACE is active for " + name(follower), "actdctl alarm disarm");
+            browser.click("#events button", "Alarms");
+            browser.sees("#events tr", "NOSPACE was raised", "requested by a client");
         } finally {
             call("maintenance/alarm", "{'action':'DEACTIVATE','alarm':'NOSPACE','memberID':'" + id + "'}");
         }

@@ -29,12 +29,12 @@ class ConsoleMembershipIT {
             browser.open("http://" + members.getLast().endpoint());
             browser.sees("#health", "Healthy", "3 of 3", "1 voter may still fail");
             browser.sees("#members tr", "m4 this one Replica zone-m4 Reachable 0");
-            browser.sees("#membership-changes tr", "configure", "voters=3");
+            browser.sees("#events tr", "configure", "voters=3");
 
             post(browser, "membership/set", "{settings: {voter_grace_millis: 3000}}");
             members.get(2).kill9();
             browser.sees("#membership-settings", "3 voters", "silent voter after 3 s");
-            browser.sees("#membership-changes tr", "demote m3 no response for");
+            browser.sees("#events tr", "m3 became a replica no response for");
             browser.sees("#members tr", "m3 Replica zone-m3 Unreachable");
             browser.sees("#health", "Degraded", "3 of 3", "1 voter may still fail. 1 replica is unreachable.");
 
@@ -42,6 +42,15 @@ class ConsoleMembershipIT {
             post(browser, "member/drain", "{name: 'm2'}");
             browser.sees("#paused", "actdctl cluster resume");
             browser.sees("#members tr", "m2", "Draining");
+            browser.sees(".finding", "m3 is unreachable", "actdctl cluster resume");
+
+            browser.click("nav a", "Clients");
+            browser.sees("#busiest", "clients of m4", "address:");
+            browser.sees("#slowest tr", "MemberDrain");
+            browser.click("#client-members button", "m1");
+            browser.sees("#busiest", "clients of m1");
+            browser.click("#client-members button", "m3");
+            browser.sees(".notice", "that member is unreachable");
             assertEquals(List.of(), browser.errors());
         }
     }

@@ -11,6 +11,7 @@ import io.actd.protocol.api.Rpc;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -38,9 +39,9 @@ final class ApiMeters implements ApiMetrics {
             "LeaseGrant", "LeaseGrant",
             "LeaseRevoke", "LeaseRevoke");
 
-    /** The unary methods that wait by design, and would distort the mean latency of {@link #totals}. */
-    private static final Set<String> WAITING =
-            Set.of("/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign", "/actdpb.Extension/ClusterStatus");
+    /** The unary methods that {@link #calls} leaves out, because they wait by design or only observe the cluster. */
+    private static final Set<String> UNCOUNTED =
+            Set.of("Lock", "Campaign", "ClusterStatus", "Diagnose", "ClientActivity", "ReadLog");
 
     private static final Logger log = LoggerFactory.getLogger(ApiMeters.class);
 
@@ -54,9 +55,7 @@ final class ApiMeters implements ApiMetrics {
     private final CounterDataPoint bytesReceived;
     private final CounterDataPoint bytesSent;
     private final DefragMeters defrags;
-    private final MemberMeters member;
     private final LongAdder unaryCalls = new LongAdder();
-    private final LongAdder unaryNanos = new LongAdder();
     private final MetricFamily<CounterDataPoint> clientRequests;
     private final MetricFamily<DistributionDataPoint> ranges;
     private final DistributionDataPoint successfulRanges;
@@ -80,12 +79,10 @@ final class ApiMeters implements ApiMetrics {
     ApiMeters(
             MetricRegistry registry,
             DefragMeters defrags,
-            MemberMeters member,
             boolean extensive,
             Duration slowUnary,
             @Nullable Tracing tracing) {
         this.defrags = defrags;
-        this.member = member;
         this.tracing = tracing;
         this.slowUnary = slowUnary;
         this.registry = registry;
@@ -194,9 +191,24 @@ final class ApiMeters implements ApiMetrics {
         Objects.requireNonNull(rejections.get(priority)).inc();
     }
 
-    @Override
-    public Totals totals() {
-        return member.totalsWith(unaryCalls.sum(), nanosToSeconds(unaryNanos.sum()));
+    long calls() {
+        return unaryCalls.sum();
+    }
+
+    long rejectedCalls() {
+        return rejections.values().stream()
+                .mapToLong(CounterDataPoint::getLongValue)
+                .sum();
+    }
+
+    /** The number of requests in each bucket of {@link HistogramBuckets#B1}, and above the last. */
+    long[] latencies() {
+        var counts = new long[HistogramBuckets.B1.bounds().size() + 1];
+        for (var series : ((HistogramSnapshot) requests.collect()).getDataPoints()) {
+            for (int i = 0; i < counts.length; i++)
+                counts[i] += series.getClassicBuckets().getCount(i);
+        }
+        return counts;
     }
 
     @Override
@@ -209,7 +221,7 @@ final class ApiMeters implements ApiMetrics {
         /** The method's name in log lines; empty for streams, which are never logged as slow. */
         private final String unaryName;
 
-        private final boolean inTotals;
+        private final boolean counted;
         private final CounterDataPoint startedCount;
         private final List<CounterDataPoint> byCode = new ArrayList<>();
         private final CounterDataPoint received;
@@ -222,7 +234,7 @@ final class ApiMeters implements ApiMetrics {
             String[] labels = {kind.label(), service, method};
             var request = REQUESTS.get(method);
             this.unaryName = kind == RpcType.UNARY ? "/" + service + "/" + method : "";
-            this.inTotals = !unaryName.isEmpty() && !WAITING.contains(unaryName);
+            this.counted = !unaryName.isEmpty() && !UNCOUNTED.contains(method);
             this.startedCount = started.with(labels);
             for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
             this.received = messagesReceived.with(labels);
@@ -243,10 +255,7 @@ final class ApiMeters implements ApiMetrics {
             byCode.get(code).inc();
             if (startNanos == 0) return;
             long nanos = System.nanoTime() - startNanos;
-            if (inTotals) {
-                unaryCalls.increment();
-                unaryNanos.add(nanos);
-            }
+            if (counted) unaryCalls.increment();
             if (times != null) times.observe(nanosToSeconds(nanos));
             var requestTimes = code == 0 ? successTimes : failureTimes;
             if (requestTimes != null) requestTimes.observe(nanosToSeconds(nanos));

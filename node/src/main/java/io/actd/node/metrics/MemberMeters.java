@@ -4,7 +4,6 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.SnapshotMetrics;
-import io.actd.actors.request.RequestMetrics;
 import io.actd.node.tracing.Tracing;
 import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.extension.MembershipEvent;
@@ -80,6 +79,9 @@ final class MemberMeters implements MemberMetrics {
     private final MetricFamily<CounterDataPoint> membershipChanges;
 
     volatile Consumer<MembershipEvent> membershipListener = event -> {};
+
+    /** 0 unless the WAL is being synced. */
+    private volatile long fsyncStartNanos;
 
     /**
      * @param slowApply applies that take longer are counted and logged (spec OP-91)
@@ -157,14 +159,27 @@ final class MemberMeters implements MemberMetrics {
         membershipChanges.with("demote", "silent"); // an alert must see its first increase
     }
 
-    /** Completes the API layer's figures with the member's. */
-    RequestMetrics.Totals totalsWith(long requests, double requestSeconds) {
-        return new RequestMetrics.Totals(
-                requests, requestSeconds, walFsync.getCount(), walFsync.getSum(), leaderChanges.getLongValue());
+    DistributionDataPoint fsyncs() {
+        return walFsync;
+    }
+
+    long pendingFsyncMillis() {
+        long start = fsyncStartNanos;
+        return start == 0 ? 0 : (System.nanoTime() - start) / 1_000_000;
+    }
+
+    long watcherCount() {
+        return (long) watchers.get();
+    }
+
+    @Override
+    public void walFsyncStarted() {
+        fsyncStartNanos = System.nanoTime();
     }
 
     @Override
     public void walFsync(long nanos) {
+        fsyncStartNanos = 0;
         walFsync.observe(nanosToSeconds(nanos));
         if (nanos <= SLOW_FSYNC.toNanos()) return;
         log.atWarn() // spec OP-95, OP-105

@@ -2,6 +2,7 @@ package io.actd.node.metrics;
 
 import io.prometheus.metrics.core.datapoints.DataPoint;
 import io.prometheus.metrics.core.metrics.StatefulMetric;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,5 +36,9 @@ final class MetricFamily<D extends DataPoint> {
             metric.remove(labelValues);
             return null;
         });
+    }
+
+    MetricSnapshot collect() {
+        return metric.collect();
     }
 }

@@ -3,6 +3,7 @@ package io.actd.node.metrics;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerMetrics;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.grpc.metrics.ApiMetrics;
@@ -10,11 +11,15 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.log.LogOutput;
 import io.actd.node.tracing.Tracing;
 import io.actd.protocol.extension.MembershipEvent;
+import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.actd.registry.dns.DnsMetrics;
 import io.actd.registry.health.CheckMetrics;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +46,6 @@ public final class NodeMetrics {
         api = new ApiMeters(
                 registry,
                 defrags,
-                member,
                 config.observability().extensiveMetrics(),
                 config.observability().slowUnaryRequest(),
                 tracing);
@@ -118,5 +122,14 @@ public final class NodeMetrics {
     /** Binds the gauges of the member's state, which report 0 until then. */
     public void bind(MemberApi running) {
         gauges.bind(running);
+    }
+
+    /** Returns a task that adds a sample to the member's history. It may block, and must not run concurrently. */
+    public Runnable sampler(
+            MemberApi running,
+            MemberConfig config,
+            IntSupplier connections,
+            Supplier<List<CertificateValidity>> certificates) {
+        return new Sampler(api, member, running, config, connections, certificates);
     }
 }

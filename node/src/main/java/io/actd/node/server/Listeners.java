@@ -38,6 +38,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -108,9 +109,30 @@ final class Listeners {
         var api = ComponentSettings.api(config, security);
         var processor = ApiServer.processor(system, member, api, metrics.api());
         metrics.bindClients(processor);
+        member.events().history().bindActivity(processor.activity()::report);
         endpoints = HttpEndpoints.withoutGateway(
                 processor, api, metrics.api(), SystemMaterializer.get(system).materializer(), this::isServing);
         return processor;
+    }
+
+    /** Samples the metrics, including the connections and certificates of these listeners, until the metrics ports close. */
+    void startSampling(MemberApi member) {
+        var interval = system.settings().config().getDuration("actd.sample-interval");
+        var sampler = metrics.sampler(
+                member,
+                config.member(),
+                () -> clientPorts.stream().mapToInt(ClientPort::connectionCount).sum(),
+                security::certificates);
+        var timer = system.scheduler()
+                .scheduleWithFixedDelay(
+                        interval.dividedBy(10),
+                        interval,
+                        sampler,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        stops.add(() -> {
+            timer.cancel();
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
     }
 
     /** Opens the DNS ports, if any. They close with the metrics ports, or with the actor system at the latest. */

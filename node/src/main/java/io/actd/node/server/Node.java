@@ -276,6 +276,7 @@ public final class Node {
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         addShutdownTasks(openedMember, clients);
         startHealthChecks();
+        listeners.startSampling(openedMember);
         host.beforeServing(restarter::stop);
         listeners.openClients(clients);
     }

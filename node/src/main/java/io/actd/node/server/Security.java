@@ -17,10 +17,12 @@ import io.actd.node.tls.TlsSettings;
 import io.actd.node.tls.TokenKeys;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -99,6 +101,14 @@ record Security(
         if (peers.isPresent()) return peers.get();
         var hosts = config.urls().peers().stream().map(Url::host).toList();
         return context(config, "peer", config.security().peers(), hosts);
+    }
+
+    /** The certificates that clients and peers depend on. Blocking I/O. */
+    List<CertificateValidity> certificates() {
+        var all = new ArrayList<CertificateValidity>();
+        clients.ifPresent(tls -> all.addAll(tls.certificates("--")));
+        peers.ifPresent(tls -> all.addAll(tls.certificates("--peer-")));
+        return all;
     }
 
     private static Optional<AuditFile> audit(NodeConfig config) throws StartupException {

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
+import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
@@ -22,6 +23,7 @@ import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -264,6 +266,42 @@ public final class TlsContext {
             errors.add(String.valueOf(e.getMessage()));
             return old;
         }
+    }
+
+    /**
+     * Returns the validity of the certificates that a new connection would use.
+     *
+     * @param flagPrefix {@code --} or {@code --peer-}
+     */
+    public List<CertificateValidity> certificates(String flagPrefix) {
+        var now = current();
+        var own = now.own() == null ? List.<X509Certificate>of() : now.own().chain();
+        var outgoing = now.outgoing() == null
+                ? List.<X509Certificate>of()
+                : now.outgoing().chain();
+        // A bundle may also hold CAs that are no longer in use.
+        var issuers = now.trustedCa().stream()
+                .filter(ca -> own.stream()
+                        .anyMatch(each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal())))
+                .toList();
+        var byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
+        var all = new ArrayList<CertificateValidity>();
+        own.stream()
+                .min(byExpiry)
+                .ifPresent(first ->
+                        all.add(validity(flagPrefix + (settings.selfSigned() ? "auto-tls" : "cert-file"), first)));
+        outgoing.stream().min(byExpiry).ifPresent(first -> all.add(validity(flagPrefix + "client-cert-file", first)));
+        (issuers.isEmpty() ? now.trustedCa() : issuers)
+                .stream().max(byExpiry).ifPresent(last -> all.add(validity(flagPrefix + "trusted-ca-file", last)));
+        return all;
+    }
+
+    private static CertificateValidity validity(String flag, X509Certificate certificate) {
+        return CertificateValidity.newBuilder()
+                .setFlag(flag)
+                .setNotBeforeMillis(certificate.getNotBefore().toInstant().toEpochMilli())
+                .setNotAfterMillis(certificate.getNotAfter().toInstant().toEpochMilli())
+                .build();
     }
 
     /** The context for a new connection to a client port. */

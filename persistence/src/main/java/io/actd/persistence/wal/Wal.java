@@ -257,6 +257,7 @@ public final class Wal implements AutoCloseable {
 
     private void sync() throws IOException {
         long start = environment.clock().nanoTime();
+        options.metrics().walFsyncStarted();
         environment.failpoints().hit(WalFailpoints.IN_SYNC);
         segments.tail().file().sync();
         syncs++;

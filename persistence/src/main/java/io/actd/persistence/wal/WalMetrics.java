@@ -12,4 +12,7 @@ public interface WalMetrics {
 
     /** Records the size of a written batch, including framing. */
     default void walBytes(long bytes) {}
+
+    /** Records that a sync begins. {@link #walFsync} follows when it has returned. */
+    default void walFsyncStarted() {}
 }

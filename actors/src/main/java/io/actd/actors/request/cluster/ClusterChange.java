@@ -2,6 +2,7 @@ package io.actd.actors.request.cluster;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.Procedure;
 import io.actd.persistence.operation.Permissions;
@@ -117,7 +118,12 @@ public interface ClusterChange extends Procedure {
     record TransferLeadership(TransferLeadershipRequest request) implements ClusterChange {
         @Override
         public Policy policy() {
-            return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.MANAGED_MEMBERSHIP, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+            return Policy.write(
+                    Priority.ADMIN,
+                    AuditKind.ADMIN,
+                    Feature.MANAGED_MEMBERSHIP,
+                    BlockedBy.NONE,
+                    Idempotence.IDEMPOTENT);
         }
 
         @Override
@@ -125,7 +131,9 @@ public interface ClusterChange extends Procedure {
 
         @Override
         public CompletionStage<Message> execute(Call call) {
-            return Call.ask(callback -> call.member().forwardLeadershipTransfer(request.getTargetId(), callback), Message.class);
+            return Call.ask(
+                    callback -> call.member().forwardLeadershipTransfer(request.getTargetId(), callback),
+                    Message.class);
         }
     }
 
@@ -139,7 +147,9 @@ public interface ClusterChange extends Procedure {
         public CompletionStage<Message> execute(Call call) {
             EtcdError.NOT_LEADER.throwIf(!call.member().status().isLeader());
             return Call.ask(
-                    callback -> call.member().transferLeadership(request.getTargetID(), callback), Message.class);
+                    callback -> call.member()
+                            .transferLeadership(request.getTargetID(), ElectionRecorder.Transfer.REQUESTED, callback),
+                    Message.class);
         }
     }
 }

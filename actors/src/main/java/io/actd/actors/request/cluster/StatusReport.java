@@ -120,18 +120,13 @@ public interface StatusReport extends Procedure {
             var state = call.member().state();
             if (state.members().managed().isEnabled())
                 response.setManaged(state.members().managed().get().toBuilder().clearZones());
-            var totals = call.processor().metrics().totals();
+
             return response.setHeader(call.state().header())
                     .setLeader(call.member().status().leader())
                     .addAllAlarms(state.alarms().active(AlarmType.NONE))
                     .setKeys(state.store().keyCount())
                     .setDbSize(state.maintenance().dbSizeBytes())
                     .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
-                    .setLeaderChanges(totals.leaderChanges())
-                    .setRequests(totals.requests())
-                    .setRequestSeconds(totals.requestSeconds())
-                    .setFsyncs(totals.fsyncs())
-                    .setFsyncSeconds(totals.fsyncSeconds())
                     .setServicePrefix(settings.servicePrefix().toStringUtf8())
                     .build();
         }

@@ -5,15 +5,15 @@ import io.actd.actors.request.Procedure;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClientActivityResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reports the busiest clients and the slowest requests of this member. It waits in no queue, and needs no quorum. */
+/** Reports the busiest clients and the slowest requests of a member. It waits in no queue, and needs no quorum. */
 public record ClientActivity(ClientActivityRequest request) implements Procedure {
-    private static final int MAX_CLIENTS = 100;
 
     @Override
     public Policy policy() {
@@ -35,8 +35,18 @@ public record ClientActivity(ClientActivityRequest request) implements Procedure
 
     @Override
     public CompletionStage<ClientActivityResponse> execute(Call call) {
-        var report = call.processor().activity().report(MAX_CLIENTS);
-        return CompletableFuture.completedFuture(
-                report.setHeader(call.state().header()).build());
+        long id = request.getMemberId();
+        if (id == 0 || id == call.member().memberId())
+            return CompletableFuture.completedFuture(
+                    withHeader(call.processor().activity().report(), call));
+        EtcdError.MEMBER_NOT_FOUND.throwIf(call.member().state().members().find(id) == null);
+        return call.member().reports().observe(id).thenApply(seen -> {
+            EtcdError.NO_REPORT.throwIf(!seen.hasResponded());
+            return withHeader(seen.report().getActivity(), call);
+        });
+    }
+
+    private static ClientActivityResponse withHeader(ClientActivityResponse report, Call call) {
+        return report.toBuilder().setHeader(call.state().header()).build();
     }
 }

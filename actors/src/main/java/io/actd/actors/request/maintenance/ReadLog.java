@@ -34,6 +34,8 @@ public record ReadLog(ReadLogRequest request) implements Procedure {
 
     @Override
     public CompletionStage<ReadLogResponse> execute(Call call) {
+        if (request.hasBackupAgeMillis())
+            call.member().events().history().backups().onReport(request.getBackupAgeMillis());
         var page = call.member().log().read(request.getAfterIndex());
         return CompletableFuture.completedFuture(
                 page.setHeader(call.member().header(call.member().state().appliedRevision()))

@@ -1,7 +1,7 @@
 package io.actd.actors.request.maintenance;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.actors.api.ReadApi;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.request.Call;
 import io.actd.actors.request.PullSource;
 import io.actd.actors.request.ResponseBody;
@@ -70,12 +70,17 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
                 .mapConcat(chunks -> chunks);
     }
 
-    private static PullSource.Cursor<List<ResponseBody>> cursor(ReadApi member) {
+    private static PullSource.Cursor<List<ResponseBody>> cursor(MemberApi member) {
         var version = Objects.requireNonNullElse(member.state().members().storageVersion(), "");
         var snapshot = BoltSnapshot.of(member.state());
         // Closing waits for a task that is still reading.
         return new PullSource.Cursor<>(
-                () -> next(snapshot, version), () -> member.blockingExecutor().execute(snapshot::close));
+                () -> {
+                    var chunks = next(snapshot, version);
+                    if (chunks == null) member.events().onSnapshotDownloaded();
+                    return chunks;
+                },
+                () -> member.blockingExecutor().execute(snapshot::close));
     }
 
     private static @Nullable List<ResponseBody> next(BoltSnapshot snapshot, String version) {

@@ -6,6 +6,7 @@ import io.actd.actors.request.RpcMethod;
 import io.actd.actors.request.auth.Authenticate;
 import io.actd.actors.request.auth.HashPassword;
 import io.actd.actors.request.cluster.ClusterChange;
+import io.actd.actors.request.cluster.Diagnose;
 import io.actd.actors.request.cluster.Downgrade;
 import io.actd.actors.request.cluster.StatusReport;
 import io.actd.actors.request.kv.RangeStream;
@@ -81,7 +82,6 @@ import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MemberUpdateRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.SnapshotRequest;
@@ -96,6 +96,7 @@ import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.DecodeRequest;
+import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipSetRequest;
@@ -104,6 +105,7 @@ import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.lock.LockRequest;
@@ -198,7 +200,10 @@ public final class RpcMethods {
                 MembershipSetRequest.getDefaultInstance(),
                 request -> new ManagedCommands.Configure(request, 0));
         add("MemberDrain", MemberDrainRequest.getDefaultInstance(), request -> new ManagedCommands.Drain(request, 0));
-add("TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), ClusterChange.TransferLeadership::new);
+        add(
+                "TransferLeadership",
+                TransferLeadershipRequest.getDefaultInstance(),
+                ClusterChange.TransferLeadership::new);
         add("QuotaSet", QuotaSetRequest.getDefaultInstance(), QuotaSet::new);
         add("QuotaList", QuotaListRequest.getDefaultInstance(), QuotaList::new);
         add("RevisionAt", RevisionAtRequest.getDefaultInstance(), RevisionAt::new);
@@ -210,6 +215,7 @@ add("TransferLeadership", TransferLeadershipRequest.getDefaultInstance(), Cluste
         add("Search", SearchRequest.getDefaultInstance(), Search::new);
         add("Decode", DecodeRequest.getDefaultInstance(), Decode::new);
         add("LeaseList", LeaseListRequest.getDefaultInstance(), LeaseList::new);
+        add("Diagnose", DiagnoseRequest.getDefaultInstance(), Diagnose::new);
         add("ClientActivity", ClientActivityRequest.getDefaultInstance(), ClientActivity::new);
         add("ReadLog", ReadLogRequest.getDefaultInstance(), ReadLog::new);
         add("ClusterStatus", ClusterStatusRequest.getDefaultInstance(), StatusReport.OfCluster::new);

@@ -19,6 +19,8 @@ final class MessageText {
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Leaving leaving -> 106;
                     case PeerMessage.StatusRequest request -> 110;
+                    case PeerMessage.ReportRequest request -> 112;
+                    case PeerMessage.ReportResponse response -> 113;
                     case PeerMessage.StatusResponse response ->
                         mix(111, response.status().getAppliedIndex(), 0);
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
@@ -85,6 +87,8 @@ final class MessageText {
                     case PeerMessage.Leaving leaving -> "Leaving";
                     case PeerMessage.StatusRequest request -> "StatusRequest";
                     case PeerMessage.StatusResponse response -> "StatusResponse";
+                    case PeerMessage.ReportRequest request -> "ReportRequest";
+                    case PeerMessage.ReportResponse response -> "ReportResponse";
                     case PeerMessage.CorruptionCheck check -> check.toString();
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
                     case PeerMessage.ProposalsRejected rejected ->

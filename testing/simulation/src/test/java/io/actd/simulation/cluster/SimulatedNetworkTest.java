@@ -44,8 +44,8 @@ class SimulatedNetworkTest {
     /** Lets both members send a message, and returns the senders of those that arrive. */
     private List<Long> exchange() {
         arrivedFrom.clear();
-        first.send(new PeerMessage.Leaving(1, 2));
-        second.send(new PeerMessage.Leaving(2, 1));
+        first.send(new PeerMessage.Leaving(1, 2, List.of()));
+        second.send(new PeerMessage.Leaving(2, 1, List.of()));
         long later = queue.now() + 1_000_000_000L;
         while (queue.step(later)) {}
         return arrivedFrom.stream().sorted().toList();
@@ -88,9 +88,9 @@ class SimulatedNetworkTest {
     @Test
     void restartedProcess_overtakesMessagesOfPredecessor() {
         var slow = network.addFaults(SLOW_BY_A_SECOND, FIRST_TO_SECOND::equals);
-        first.send(new PeerMessage.Leaving(1, 2));
+        first.send(new PeerMessage.Leaving(1, 2, List.of()));
         network.removeFaults(slow);
-        open(1).send(new PeerMessage.Leaving(1, 2));
+        open(1).send(new PeerMessage.Leaving(1, 2, List.of()));
         while (queue.step(10_000_000)) {}
         assertEquals(List.of(1L), arrivedFrom);
         while (queue.step(2_000_000_000L)) {}

@@ -1,4 +1,4 @@
-package io.actd.cli.common;
+package io.actd.protocol;
 
 import java.math.BigDecimal;
 import java.util.Locale;

@@ -1,0 +1,42 @@
+package io.actd.actors.request.cluster;
+
+import io.actd.actors.request.Call;
+import io.actd.protocol.Feature;
+import io.actd.protocol.diagnosis.Diagnosis;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.DiagnoseRequest;
+import io.actd.protocol.extension.DiagnoseResponse;
+import java.util.concurrent.CompletionStage;
+
+/** Gathers the reports of all members, and returns their {@link Diagnosis}, events and samples. */
+public record Diagnose(DiagnoseRequest request) implements StatusReport {
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public CompletionStage<DiagnoseResponse> execute(Call call) {
+        boolean isRoot = call.permissions().isRoot();
+        var history = call.member().events().history();
+        var cluster = new OfCluster(ClusterStatusRequest.getDefaultInstance()).execute(call);
+        return cluster.thenCombine(call.member().reports().observeAll(), (status, observations) -> {
+            var events = history.timeline(status.getManaged());
+            long now = call.state().clock().epochMillis();
+            var diagnosis = new Diagnosis(
+                    status,
+                    observations,
+                    events,
+                    now,
+                    call.processor().settings().electionTimeout(),
+                    isRoot);
+            var response = DiagnoseResponse.newBuilder()
+                    .setHeader(status.getHeader())
+                    .setUnixMillis(now)
+                    .addAllFindings(diagnosis.findings())
+                    .addAllEvents(events);
+            if (request.hasSamplesAfter()) history.readSamples(request.getSamplesAfter(), response);
+            return response.build();
+        });
+    }
+}

@@ -1,0 +1,164 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.PointInTime;
+import io.actd.cli.common.Table;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.extension.ClusterEvent;
+import io.actd.protocol.extension.DiagnoseRequest;
+import io.actd.protocol.extension.DiagnoseResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.Finding;
+import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "doctor",
+        description = {
+            "Shows what is wrong with the cluster, the evidence, and how to fix it.",
+            "",
+            "It changes nothing and needs no quorum. One reachable endpoint reports on all members. The exit status is 1 if there is a finding."
+        })
+final class DoctorCommand extends ClientCommand {
+    @Option(names = "--events", description = "number of recent events to show (default 10)")
+    int events = 10;
+
+    /** @param complete false if the server has no Diagnose, so that only its status was checked */
+    private record Result(DiagnoseResponse response, boolean complete) {
+        boolean lacksLeader() {
+            return response.getFindingsList().stream()
+                    .map(Finding::getCheck)
+                    .anyMatch(Set.of("no-quorum", "no-leader")::contains);
+        }
+    }
+
+    @Override
+    int run() {
+        requireArgs(0, 0, "doctor takes no arguments");
+        requireFormat("simple", "json");
+        if (events < 0) throw badArguments("--events must not be negative");
+        var settings = flags().settings();
+        var calls = new LinkedHashMap<URI, Future<Result>>();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var endpoint : settings.endpoints())
+                calls.put(endpoint, threads.submit(() -> diagnose(settings.withEndpoint(endpoint))));
+        }
+        // A member that is cut off knows less than one of the majority.
+        var best = calls.values().stream()
+                .filter(call -> call.state() == Future.State.SUCCESS)
+                .map(Future::resultNow)
+                .min(Comparator.comparing(Result::lacksLeader).thenComparing(result -> !result.complete));
+        var response = best.map(Result::response).orElse(DiagnoseResponse.getDefaultInstance());
+        var findings = new ArrayList<>(response.getFindingsList());
+        calls.forEach((endpoint, call) -> {
+            if (call.state() == Future.State.FAILED)
+                findings.add(failed(endpoint, call.exceptionNow(), best.isEmpty()));
+        });
+        if (best.isEmpty()) explainFailures(findings);
+        var recent = response.getEventsList().stream().limit(events).toList();
+        boolean complete = best.filter(Result::complete).isPresent();
+        if (format().equals("json")) printJson(findings, recent, complete);
+        else printText(findings, recent, best.isPresent() && !complete);
+        return findings.isEmpty() ? 0 : CommandException.ERROR;
+    }
+
+    private static Result diagnose(RpcClient.Settings settings) {
+        try (var client = new RpcClient(settings)) {
+            try {
+                return new Result(
+                        client.call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance()), true);
+            } catch (RpcException e) {
+                if (e.code() != RpcException.UNIMPLEMENTED) throw e;
+                return new Result(
+                        DiagnoseResponse.newBuilder()
+                                .addAllFindings(EtcdStatuses.read(client).findings())
+                                .build(),
+                        false);
+            }
+        }
+    }
+
+    private static Finding failed(URI endpoint, Throwable failure, boolean critical) {
+        return Finding.newBuilder()
+                .setCheck("endpoint")
+                .setCritical(critical)
+                .setSummary("The endpoint " + endpoint + " gives no diagnosis")
+                .setEvidence(String.valueOf(failure.getMessage()))
+                .setAdvice("Check that its process runs, and that --endpoints, --user and the TLS flags are right.")
+                .build();
+    }
+
+    /** Nobody can log in without a quorum. */
+    private void explainFailures(List<Finding> findings) {
+        findings.stream()
+                .map(finding -> QuorumDiagnosis.explain(finding.getEvidence(), flags()))
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .ifPresent(text -> findings.addFirst(Finding.newBuilder()
+                        .setCheck("no-leader")
+                        .setCritical(true)
+                        .setSummary("There is no leader")
+                        .setEvidence(text.strip().replaceAll("\\s+", " "))
+                        .setAdvice(
+                                "Start or reconnect the missing voters. A client certificate or a JWT gets a full diagnosis without a quorum.")
+                        .build()));
+    }
+
+    private void printJson(List<Finding> findings, List<ClusterEvent> recent, boolean complete) {
+        println(new GoJson()
+                .put("complete", complete)
+                .put(
+                        "findings",
+                        findings.stream()
+                                .map(finding -> GoJson.object(finding, true).put("critical", finding.getCritical()))
+                                .toList())
+                .put(
+                        "events",
+                        recent.stream()
+                                .map(event -> GoJson.object(event, true)
+                                        .put("kind", event.getKind().name().toLowerCase(Locale.ROOT)))
+                                .toList()));
+    }
+
+    private void printText(List<Finding> findings, List<ClusterEvent> recent, boolean statusOnly) {
+        for (var finding : findings) {
+            println((finding.getCritical() ? "CRITICAL: " : "WARNING: ") + printable(finding.getSummary()) + " ["
+                    + printable(finding.getCheck()) + "]");
+            println("  " + printable(finding.getEvidence()));
+            println("  " + printable(finding.getAdvice()));
+            for (var command : finding.getCommandsList()) println("    $ " + printable(command));
+            println("");
+        }
+        println(
+                findings.isEmpty()
+                        ? "No problems found."
+                        : findings.size() + (findings.size() == 1 ? " problem found." : " problems found."));
+        if (statusOnly)
+            println(
+                    "The server is etcd or an older actd, so only the quorum, reachability, lag, alarms and store sizes were checked.");
+        if (recent.isEmpty()) return;
+        var table = new Table("Time", "Event", "Cause");
+        for (var event : recent.reversed())
+            table.row(
+                    PointInTime.text(Instant.ofEpochMilli(event.getUnixMillis())),
+                    printable(event.getSummary()),
+                    printable(event.getCause()));
+        print("\n" + table.toPlainString());
+    }
+
+    /** Clients choose their names. Quotes and backslashes stay as they are, for the shell. */
+    private static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+    }
+}

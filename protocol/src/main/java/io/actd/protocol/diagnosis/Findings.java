@@ -1,0 +1,41 @@
+package io.actd.protocol.diagnosis;
+
+import io.actd.protocol.extension.Finding;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Collects findings, and formats their parts. */
+final class Findings {
+    private final List<Finding.Builder> all = new ArrayList<>();
+
+    /** Adds a warning, which the caller completes. */
+    Finding.Builder add(String check, String summary) {
+        var finding = Finding.newBuilder().setCheck(check).setSummary(summary);
+        all.add(finding);
+        return finding;
+    }
+
+    List<Finding> toList() {
+        return all.stream()
+                .map(Finding.Builder::build)
+                .sorted(Comparator.comparing((Finding finding) -> !finding.getCritical())
+                        .thenComparing(Finding::getCheck)
+                        .thenComparing(Finding::getSummary))
+                .toList();
+    }
+
+    static String duration(long millis) {
+        var time = Duration.ofMillis(millis);
+        if (time.toDays() >= 2) return time.toDays() + " days";
+        if (time.toHours() >= 2) return time.toHours() + " h";
+        if (time.toMinutes() >= 2) return time.toMinutes() + " min";
+        return time.toSeconds() >= 10 ? time.toSeconds() + " s" : millis + " ms";
+    }
+
+    /** Quotes a word for a POSIX shell, because operators paste the commands. */
+    static String quoted(String word) {
+        return word.matches("[\\w./:,@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}
