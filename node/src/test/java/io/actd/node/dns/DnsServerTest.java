@@ -167,7 +167,7 @@ class DnsServerTest {
         var server =
                 new DnsServer(settings, "localhost", member.local(), environment, () -> true, new CountingMetrics());
         try {
-            assertFalse(published.test("z"));
+            assertFalse(published.test("a"), "without quotas, older keys displace it");
 
             for (var prefix : List.of("/shared/m/", "/shared/y/")) {
                 var quota = Quota.newBuilder()
