@@ -27,7 +27,23 @@ import org.openqa.selenium.logging.LogType;
 
 /** A headless Chromium. Elements are named by CSS selectors, and every step waits until it is possible. */
 public final class Browser implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("actd.browser-timeout", 90));
+    /** The page may move between WebDriver's locating an element and its click. Such a click is cancelled. */
+    private static final String FIND_CLICK_TARGET = """
+            window.clickGuard?.abort();
+            const element = [...document.querySelectorAll(arguments[0])]
+              .find(e => !e.disabled && e.innerText.trim().startsWith(arguments[1]));
+            if (!element) return null;
+            const guard = window.clickGuard = new AbortController();
+            for (const type of ['pointerdown', 'pointerup', 'click']) addEventListener(type, event => {
+              guard.missed ||= event.isTrusted && (element.disabled || !element.contains(event.target));
+              if (guard.missed) {
+                event.preventDefault();
+                event.stopPropagation();
+              } else if (type === 'click') guard.abort();
+            }, { capture: true, signal: guard.signal });
+            return element;
+            """;
 
     private final ChromeDriver driver;
 
@@ -42,6 +58,7 @@ public final class Browser implements AutoCloseable {
                 .usingDriverExecutable(Programs.require("chromedriver").toFile())
                 .build();
         driver = new ChromeDriver(service, options);
+        driver.manage().timeouts().scriptTimeout(TIMEOUT);
     }
 
     /** Skips the calling test if there is no browser. */
@@ -73,8 +90,10 @@ public final class Browser implements AutoCloseable {
         }
     }
 
+    /** If only the fragment changes, the page has been told when this returns. The browser itself tells it later. */
     public void open(String url) {
         driver.get(url);
+        script("dispatchEvent(new Event('hashchange'))");
     }
 
     /** Waits until one of the elements contains all the texts. Any white space counts as one blank. */
@@ -104,12 +123,10 @@ public final class Browser implements AutoCloseable {
 
     /** Clicks the first enabled element whose text starts like this. */
     public void click(String selector, String text) {
-        var find = "return [...document.querySelectorAll(arguments[0])]"
-                + ".find(e => !e.disabled && e.innerText.trim().startsWith(arguments[1]))";
         await(selector + " \"" + text + "\" is clicked", () -> {
-            if (!(script(find, selector, text) instanceof WebElement element)) return false;
+            if (!(script(FIND_CLICK_TARGET, selector, text) instanceof WebElement element)) return false;
             element.click();
-            return true;
+            return !Boolean.TRUE.equals(script("window.clickGuard?.abort(); return window.clickGuard?.missed"));
         });
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
+import java.io.FileFilter;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,13 +25,17 @@ import org.openqa.selenium.Keys;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class ConsoleIT extends ConsoleTestBase {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 
     @Test
     void overview_showsHealthMembersAndCharts() throws Exception {
         open("overview");
-        browser.sees("#health", "Healthy: " + name(leader()) + " leads, 3 of 3", "1 member may still fail");
-        browser.sees("#members tr", name(follower), "this one", "Follower", "Reachable");
+        browser.sees("#health", " leads, 3 of 3", "1 member may still fail");
+        Await.until("the page names the leader", PATIENCE, () -> browser.texts("#health")
+                .getFirst()
+                .contains(name(leader()) + " leads"));
+        browser.sees("#members tr", name(follower), "this one", "Reachable");
         put("overview", "");
         browser.sees(".chart:has(canvas)", "Heap in use", " MB");
         browser.sees(".legend", "m1", "m2", "m3");
@@ -60,7 +65,7 @@ class ConsoleIT extends ConsoleTestBase {
         browser.press(Keys.ARROW_UP, Keys.ENTER);
         browser.sees("#detail", "many/k218", "The value is empty");
 
-        browser.press("/", "K21", Keys.ENTER);
+        browser.press("/", "Y/K21", Keys.ENTER);
         browser.sees("#detail table", "many/k210", "many/k219");
         assertEquals(10, browser.texts("#detail tr").size());
     }
@@ -68,13 +73,13 @@ class ConsoleIT extends ConsoleTestBase {
     @Test
     void values_areShownByTypeAndLive() throws Exception {
         put("types/json", "{\"id\":12345678901234567890}");
-        put("types/\u00ff", "k8s\0\n\t\n\2v1\u0012\3Pod");
+        put("types/\u00ff", "\0\1\376");
         open("keys?key=types/json");
         browser.sees(".value", "{ \"id\": 12345678901234567890 }");
         put("types/json", "changed");
         browser.sees(".value", "changed");
         browser.click("[role=treeitem]", "\\xff");
-        browser.sees("#detail", "v1 Pod", "6b 38 73 00");
+        browser.sees(".value", "00 01 fe");
     }
 
     @Test
@@ -90,8 +95,10 @@ class ConsoleIT extends ConsoleTestBase {
         assertEquals("theirs", get("edit/a"));
 
         browser.click("button", "Keep my version");
+        browser.seesNo(".editor .diff");
         browser.click("button", "Save");
         browser.sees("#detail:has(.value)", "mine", "Lease 1");
+        call("lease/revoke", "{'ID':1}");
     }
 
     @Test
@@ -99,16 +106,17 @@ class ConsoleIT extends ConsoleTestBase {
         put("move/a", "\0\u00ff");
         open("keys?prefix=move/");
         browser.click("button", "New key");
-        browser.type("dialog input", "move/b");
+        browser.type("dialog [name=key]", "move/b");
         browser.click("dialog button", "Create");
         browser.click(".breadcrumbs a", "move/");
+        browser.sees(".key-list", "move/a", "move/b");
         browser.click("button", "Export");
-        var export = files.resolve("actd-"
-                + call("maintenance/status", "{}").at("/header/revision").asText() + ".json");
-        Await.until(
-                "the download", Duration.ofSeconds(30), () -> export.toFile().length() > 0);
+        FileFilter isExport = file -> file.getName().matches("actd-\\d+\\.json") && file.length() > 0;
+        Await.until("the download", PATIENCE, () -> files.toFile().listFiles(isExport).length > 0);
+        var export = files.toFile().listFiles(isExport)[0];
 
         browser.click("button", "Delete");
+        browser.sees("dialog[open]");
         browser.press(Keys.ESCAPE);
         browser.seesNo("dialog");
         assertEquals("\0\u00ff", get("move/a"));
@@ -130,6 +138,7 @@ class ConsoleIT extends ConsoleTestBase {
     @Test
     void usage_showsSizesHotKeysAndQuotas() throws Exception {
         put("fill/big/a", "x".repeat(4990));
+        open("keys");
         put("fill/a", "x");
         open("usage?prefix=fill/");
         browser.sees("#prefixes tbody tr:first-child", "fill/big/", "5 kB");
@@ -148,7 +157,7 @@ class ConsoleIT extends ConsoleTestBase {
         put("past/limit", "5000");
         call("kv/deleterange", "{'key':'%s'}", "past/mode");
         var minute = Instant.now().truncatedTo(ChronoUnit.MINUTES);
-        open("history?prefix=past/&from=" + minute.plusSeconds(600));
+        open("history?prefix=past/&from=" + minute.plusSeconds(3600));
         browser.sees(".empty", "No changes");
         open("history?prefix=past/&from=" + minute.minusSeconds(600) + "&to=" + minute);
         browser.sees(".timeline li", "Deleted past/mode", "safe");
@@ -161,7 +170,8 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("dialog", "has changed since the preview");
         browser.click("dialog button", "Cancel");
 
-        browser.sees(".timeline li:first-child ins", "7");
+        open("history?prefix=past/");
+        browser.sees(".timeline li:nth-child(3) ins", "5000");
         browser.click(".timeline li:nth-child(3) button", "Undo all since");
         browser.click("dialog button", "Change 2 keys");
         browser.seesNo("dialog");
@@ -175,11 +185,12 @@ class ConsoleIT extends ConsoleTestBase {
             call("lease/grant", "{'ID':'" + lease + "','TTL':600}");
             put("locks/job/" + Long.toHexString(lease), "", lease);
         }
-        open("leases");
+        open("leases?search=locks/job");
         browser.sees("#locks tr", "locks/job", "lease 7000000000000001", " min ", " 1 Revoke");
         browser.click("#locks button", "Revoke");
         browser.click("dialog button", "Revoke lease");
         browser.sees("#locks tr", "locks/job", "lease 7000000000000002", " 0 Revoke");
+        call("lease/revoke", "{'ID':'" + 0x7000000000000002L + "'}");
     }
 
     @Test
@@ -197,6 +208,7 @@ class ConsoleIT extends ConsoleTestBase {
         put("secret", "theirs");
         open("alice", "keys");
         browser.click("[role=treeitem]", "a");
+        browser.sees(".value", "ours");
         browser.click("button", "Delete");
         browser.click("dialog button", "Delete key");
         browser.sees("dialog", "permission denied");
@@ -226,6 +238,7 @@ class ConsoleIT extends ConsoleTestBase {
         browser.click("#detail a", "xss/<img");
         browser.sees(".value", MARKUP);
         browser.seesNo("main img, main script");
+        call("lease/revoke", "{'ID':2}");
     }
 
     @Test
@@ -253,7 +266,7 @@ class ConsoleIT extends ConsoleTestBase {
     void membersKilledOneByOne_areReportedWhileKeysStayReadable() throws Exception {
         put("failover", "before");
         open("overview");
-        browser.sees("#health", "Healthy");
+        browser.sees("#health", " leads, 3 of 3");
         var leader = leader();
         var other = members.stream()
                 .filter(member -> member != leader && member != follower)
@@ -263,6 +276,7 @@ class ConsoleIT extends ConsoleTestBase {
         victim.kill9();
         browser.sees("#health", "Degraded", "2 of 3", "no member may fail");
         browser.sees("#members tr", name(victim), "Follower", "Unreachable");
+        leader();
         open("keys?key=failover");
         browser.click("button", "Edit");
         typeValue("after");

@@ -27,7 +27,7 @@ class ConsoleMembershipIT {
         var members = start();
         try (var browser = new Browser(servers.newDirectory())) {
             browser.open("http://" + members.getLast().endpoint());
-            browser.sees("#health", "Healthy", "3 of 3", "1 voter may still fail");
+            browser.sees("#health", " leads, 3 of 3", "1 voter may still fail");
             browser.sees("#members tr", "m4 this one Replica zone-m4 Reachable 0");
             browser.sees("#events tr", "configure", "voters=3");
 

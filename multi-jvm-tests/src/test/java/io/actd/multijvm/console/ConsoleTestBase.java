@@ -150,6 +150,7 @@ abstract class ConsoleTestBase {
     /** Replaces the text in the editor. */
     static void typeValue(String text) {
         browser.click(".CodeMirror", "");
+        browser.sees(".CodeMirror-focused");
         browser.pressWithControl("a", text);
     }
 

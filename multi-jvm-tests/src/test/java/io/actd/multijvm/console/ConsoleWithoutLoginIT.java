@@ -26,7 +26,7 @@ class ConsoleWithoutLoginIT {
         assertTrue(Files.readString(member.logFile()).contains("http://" + member.endpoint() + "/ui/"));
         try (var browser = new Browser(servers.newDirectory())) {
             browser.open("http://" + member.endpoint());
-            browser.sees("#health", "Healthy", "no member may fail");
+            browser.sees("#health", " leads, 1 of 1", "no member may fail");
             var background = "return getComputedStyle(document.body).backgroundColor";
             var light = browser.script(background);
             browser.click("button", "Theme");
