@@ -45,9 +45,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Forwards the requests that only the leader can serve and that bypass the log: keep-alives, TTL queries, learner
- * promotions (spec L-13, L-16, M-10) and leadership transfers.
- * On the leader it serves them locally, including those of peers. Callers need not
- * know the leader: a member that is not the leader rejects the request, which is then sent to the next leader.
+ * promotions (spec L-13, L-16, M-10) and leadership transfers. On the leader it serves them locally, including those of
+ * peers. Callers need not know the leader: a member that is not the leader rejects the request, which is then sent to
+ * the next leader.
  *
  * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link PeerRequest} and
  * {@link PeerResponse}, and the guardian sends {@link LeaderChanged}.
