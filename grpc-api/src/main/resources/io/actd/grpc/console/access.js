@@ -3,7 +3,7 @@ import { html, useState } from './lib/preact.js';
 import { isRoot } from './api.js';
 import { isProtected, loadAuth, showName } from './auth.js';
 import { contains, parseKey } from './bytes.js';
-import { Badge, Card, Empty, Loaded, PageHeader, Table, useQuery } from './components.js';
+import { Badge, Card, Empty, Loaded, PageHeader, PagedArray, Table, useQuery } from './components.js';
 import { count } from './format.js';
 import { DeleteRoleDialog, RoleDialog, showPermission, usersWith } from './roles.js';
 import { DeleteUserDialog, DisableDialog, EnableDialog, PasswordDialog, UserDialog } from './users.js';
@@ -53,27 +53,20 @@ export function Access() {
 
 /** A table with a filter and pages. children(name) returns the cells after the name. */
 function List({ id, title, columns, names, action, children }) {
-  const [{ filter, wantedPage }, setView] = useState({ filter: '', wantedPage: 0 });
+  const [filter, setFilter] = useState('');
   const matching = filter ? names.filter(name => showName(name).toLowerCase().includes(filter.toLowerCase())) : names;
-  const pages = Math.ceil(matching.length / PAGE_ROWS);
-  const page = Math.min(wantedPage, pages - 1);
   return html`<${Card} id=${id}>
     <header>
       <h2>${title} <span class="muted">${count(matching.length)}</span></h2>
       <div class="actions">
-        <input placeholder="Filter by name" aria-label="Filter ${id} by name" value=${filter}
-          onInput=${event => setView({ filter: event.target.value, wantedPage: 0 })} />
+        <input placeholder="Filter by name" aria-label="Filter ${id} by name" value=${filter} onInput=${event => setFilter(event.target.value)} />
         ${action}
       </div>
     </header>
-    ${pages ? html`<${Table} columns=${[...columns, 'Permissions', '']}>
-      ${matching.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS).map(name => html`<tr key=${name}><td><b>${showName(name)}</b></td>${children(name)}</tr>`)}
-    <//>` : html`<${Empty} title="No ${id}" />`}
-    ${pages > 1 && html`<div class="pager">
-      <button disabled=${page === 0} onClick=${() => setView({ filter, wantedPage: page - 1 })}>Previous</button>
-      <span class="muted">Page ${page + 1} of ${pages}</span>
-      <button disabled=${page === pages - 1} onClick=${() => setView({ filter, wantedPage: page + 1 })}>Next</button>
-    </div>`}
+    ${matching.length ? html`<${PagedArray} key=${filter} items=${matching} pageSize=${PAGE_ROWS}>${page => html`
+      <${Table} columns=${[...columns, 'Permissions', '']}>
+        ${page.map(name => html`<tr key=${name}><td><b>${showName(name)}</b></td>${children(name)}</tr>`)}
+      <//>`}<//>` : html`<${Empty} title="No ${id}" />`}
   <//>`;
 }
 

@@ -19,7 +19,8 @@ export const state = {
   onChange() {},
 };
 
-let replacingSession = false;
+/** A new object after each replaceSession(), and null during one. */
+let session = {};
 
 export function update(changes) {
   Object.assign(state, changes);
@@ -38,7 +39,7 @@ export async function call(path, request = {}, { token = state.user?.token, time
 
 /** Yields the responses of a streaming method, and fails like call(). A last line that is cut off is dropped. */
 export async function* stream(path, request, signal) {
-  const token = state.user?.token;
+  const token = state.user?.token, sentIn = session;
   const reader = (await post(path, request, token, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
   for (let rest = ''; ; ) {
     const { done, value } = await reader.read().catch(noResponse);
@@ -47,29 +48,30 @@ export async function* stream(path, request, signal) {
     rest = lines.pop();
     for (const line of lines) {
       const { result, error } = JSON.parse(line);
-      if (error) throw failure(error, token);
+      if (error) throw failure(error, token, sentIn);
       yield result;
     }
   }
 }
 
 async function post(path, request, token, signal) {
+  const sentIn = session;
   const headers = token ? { Authorization: token } : {};
   const response = await fetch(`../v3/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(noResponse);
   if (response.ok) return response;
   const body = await response.text().catch(noResponse);
   const status = body.startsWith('{') ? JSON.parse(body) : { message: body.trim() || `HTTP status ${response.status}` };
   // A streaming method wraps its status.
-  throw failure(status.error?.message ? status.error : status, token);
+  throw failure(status.error?.message ? status.error : status, token, sentIn);
 }
 
 function noResponse() {
   throw new Error('The member does not respond.');
 }
 
-function failure({ code, message }, token) {
+function failure({ code, message }, token, sentIn) {
   const tokenRejected = code === UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(message);
-  if (tokenRejected && token === state.user?.token && !replacingSession) update({ needsLogin: true });
+  if (tokenRejected && token === state.user?.token && session && sentIn === session) update({ needsLogin: true });
   return Object.assign(new Error(message), { code, tokenRejected });
 }
 
@@ -112,20 +114,18 @@ export function readableRanges(prefix) {
 
 export const readablePrefixes = () => readableRanges('').map(prefixOf).filter(prefix => prefix !== null);
 
+/** Returns { token }. */
+export const authenticate = (name, password) => call('auth/authenticate', { name, password }, { token: null });
+
 export async function login(name, password) {
-  const { token } = await call('auth/authenticate', { name, password }, { token: null });
+  const { token } = await authenticate(name, password);
   setUser(await readUser(name, token), { needsLogin: false, statusError: null, generation: state.generation + 1 });
 }
 
-/** Runs an action after which the current token is rejected, and logs in again without asking. */
-export async function replaceSession(action, name, password) {
-  replacingSession = true;
-  try {
-    await action();
-    await login(name, password);
-  } finally {
-    replacingSession = false;
-  }
+/** Runs an action that invalidates the token and replaces it. Calls that overlap with it do not ask for a login. */
+export async function replaceSession(action) {
+  session = null;
+  await action().finally(() => (session = {}));
 }
 
 /** Reads the user's own roles and permissions again. */

@@ -1,9 +1,11 @@
 // Reads and changes users and roles. etcd's API takes a call for each, so they are cached for one auth revision.
-import { call, isRoot, permissionsOf, refreshUser, replaceSession, setUser, state, update } from './api.js';
+import { authenticate, call, isRoot, login, permissionsOf, refreshUser, replaceSession, setUser, state, update } from './api.js';
 import { rangeFields, showKey, utf8 } from './bytes.js';
 
 // Leaves some of the browser's six connections to other requests.
 const PARALLEL_CALLS = 4;
+
+export const FALLBACK_USER = 'root-fallback';
 
 /** The roles of each user and the permissions of each role, by name. */
 let cache = {};
@@ -69,7 +71,7 @@ export const deleteRole = role => change('role/delete', { role });
 
 export function setPassword(name, password) {
   const action = () => change('user/changepw', { name, password });
-  return name === state.user?.name ? replaceSession(action, name, password) : action();
+  return name === state.user?.name ? replaceSession(() => action().then(() => login(name, password))) : action();
 }
 
 /** Grants before it revokes, so that access that the user keeps is not interrupted. Can be repeated after a failure. */
@@ -96,17 +98,25 @@ export async function setPermissions(role, before, after) {
 }
 
 /**
- * Creates the user root anew. While authentication is disabled no password can be tested, and a user who has none
- * ignores a new one without an error (spec A-7).
+ * Enables authentication and logs in as root, who is created unless `rootExists`. A password can be tested only afterwards
+ * (spec A-22), so for an existing root a temporary user with that password can disable authentication again.
  */
-export async function enableAuth(password, rolesOfRoot) {
-  await deleteUser('root').catch(ignore(/name not found/));
-  await addUser('root', password);
-  await setRoles('root', [], [...new Set(['root', ...rolesOfRoot])]);
-  await replaceSession(() => call('auth/enable'), 'root', password);
+export async function enableAuth(password, rootExists) {
+  const created = rootExists ? FALLBACK_USER : 'root';
+  await addUser(created, password).catch(error => Promise.reject(new Error(`Cannot create the user ${created}: ${error.message}`)));
+  for (const name of new Set([created, 'root'])) await setRoles(name, [], ['root']);
+  await replaceSession(async () => {
+    await call('auth/enable');
+    if (rootExists) await verifyRootOrDisable(password);
+    await login('root', password);
+  });
 }
 
-export async function disableAuth() {
-  await call('auth/disable');
-  setUser(null);
+async function verifyRootOrDisable(password) {
+  const { token, error } = await authenticate('root', password).catch(error => ({ error }));
+  if (error) await call('auth/disable', {}, await authenticate(FALLBACK_USER, password));
+  await call('auth/user/delete', { name: FALLBACK_USER }, { token });
+  if (error) throw new Error(`Authentication is disabled again, because root cannot log in: ${error.message}`);
 }
+
+export const disableAuth = () => replaceSession(() => call('auth/disable').then(() => setUser(null)));

@@ -1,15 +1,15 @@
 // The dialogs that change users, and that enable and disable authentication. `auth` is the result of loadAuth().
 import { html, useState } from './lib/preact.js';
 import { logout, state } from './api.js';
-import { addUser, deleteUser, disableAuth, enableAuth, isProtected, setPassword, setRoles, showName, thenReload } from './auth.js';
+import { FALLBACK_USER, addUser, deleteUser, disableAuth, enableAuth, isProtected, setPassword, setRoles, showName, thenReload } from './auth.js';
 import { utf8 } from './bytes.js';
 import { Dialog } from './components.js';
 
 const MAX_PASSWORD_BYTES = 72;
 const UNFILTERED_ROLES = 8;
 
-const PasswordFields = () => html`
-  <label>New password<input name="password" type="password" autocomplete="new-password" required /></label>
+const PasswordFields = ({ label = 'New password' }) => html`
+  <label>${label}<input name="password" type="password" autocomplete="new-password" required /></label>
   <label>Repeat the password<input name="repeated" type="password" autocomplete="new-password" required /></label>
   ${!isSecureContext && html`<p class="notice warn">This connection is not encrypted.</p>`}`;
 
@@ -81,12 +81,15 @@ export function DeleteUserDialog({ name, onClose }) {
 }
 
 export function EnableDialog({ auth, onClose }) {
-  const [rolesOfRoot] = useState(auth.users.get('root'));
-  const enable = thenReload(async fields => enableAuth(checkedPassword(fields), rolesOfRoot ?? []));
+  const rootExists = auth.users.has('root');
+  const enable = thenReload(async fields => enableAuth(checkedPassword(fields), rootExists));
   return html`<${Dialog} title="Enable authentication?" action="Enable" danger onConfirm=${enable} onClose=${onClose}>
     <p class="notice warn">Clients that do not log in are rejected from then on. Create their users and roles first.</p>
-    <p>${rolesOfRoot ? 'The user root gets this password in place of its current one' : 'The user root is created with this password'}, and you are logged in as root.</p>
-    <${PasswordFields} />
+    <p>${rootExists ? 'The user root keeps its password, and gets the role root' : 'The user root is created with this password'}. You are logged in as root.</p>
+    <${PasswordFields} label="Password of root" />
+    ${rootExists && html`<p class="muted">
+      If the password is wrong, authentication is disabled again. For that, a user ${FALLBACK_USER} has this password and the role root for a moment.
+    </p>`}
   <//>`;
 }
 

@@ -156,7 +156,11 @@ abstract class ConsoleTestBase {
 
     /** Checks the open dialog, or else the page: nothing is off the screen, and no text wraps every few characters. */
     static void assertFitsPhone() {
-        usePhone();
+        assertFitsPhone(browser);
+    }
+
+    static void assertFitsPhone(Browser browser) {
+        browser.resize(PHONE_WIDTH, HEIGHT);
         assertEquals(List.of(), browser.script(FIND_LAYOUT_FAULTS), "at " + browser.script("return location.hash"));
         browser.resize(DESKTOP_WIDTH, HEIGHT);
     }
@@ -167,6 +171,10 @@ abstract class ConsoleTestBase {
 
     /** With {@code -Dactd.screenshots=DIRECTORY}, saves the whole page at both widths and in both themes. */
     static void screenshots(String name) {
+        screenshots(browser, name);
+    }
+
+    static void screenshots(Browser browser, String name) {
         var directory = System.getProperty("actd.screenshots");
         if (directory == null) return;
         for (int width : List.of(PHONE_WIDTH, DESKTOP_WIDTH)) {

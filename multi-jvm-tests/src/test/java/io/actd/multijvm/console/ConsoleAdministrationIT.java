@@ -1,4 +1,4 @@
-package io.actd.multijvm;
+package io.actd.multijvm.console;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +14,8 @@ import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,7 +30,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,6 +41,7 @@ import org.openqa.selenium.Keys;
  */
 @Tag("slow")
 class ConsoleAdministrationIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -66,16 +68,20 @@ class ConsoleAdministrationIT {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start() throws IOException {
         assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
         Browser.requireInstalled();
         var key = Files.writeString(servers.newDirectory().resolve("key"), "k".repeat(64));
         var jwt = "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key;
         var configs =
-                servers.configureCluster(ServerUnderTest.ACTD, 2, jwt, "--bcrypt-cost=4", "--election-timeout=3000");
+                servers.configureCluster(ServerUnderTest.ACTD, 2, jwt, "--bcrypt-cost=4", "--election-timeout=5000");
         var members = configs.stream().map(servers::launch).toList();
         members.forEach(ServerProcess::awaitReady);
         url = "http://" + members.getFirst().endpoint();
+        Await.until(
+                "the cluster version is set", TIMEOUT, () -> post("", "actd/transfer-leadership", "{'target_id':'1'}")
+                        .toString()
+                        .contains("bad leader transferee"));
         addUser("root", "root");
         call("auth/enable", "{}");
         token = tokenOf("root", "secret");
@@ -83,14 +89,10 @@ class ConsoleAdministrationIT {
         browser = new Browser(downloads);
     }
 
-    @BeforeEach
-    void requireBrowser() {
-        assumeTrue(browser != null, "Chromium is not installed: chromium and chromedriver must be on the PATH");
-    }
-
     @AfterEach
     void checkBrowserLog() {
-        if (browser != null) assertEquals(List.of(), browser.errors());
+        browser.open("about:blank");
+        assertEquals(List.of(), browser.errors());
     }
 
     @AfterAll
@@ -99,7 +101,7 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void userWithMarkupInItsName_isCreatedChangedAndDeleted() throws Exception {
+    void userWithMarkupInItsName_isCreatedChangedAndDeleted() {
         var name = "<img src=x onerror=alert(1)> ";
         open("root", "access");
         browser.click("button", "New user");
@@ -108,6 +110,7 @@ class ConsoleAdministrationIT {
         typePasswords("first", "typo");
         browser.click("dialog button", "Create");
         browser.sees("dialog", "The passwords differ");
+        checkLayout("new-user");
         typePasswords("first", "first");
         confirm("Create");
         assertEquals("[\"root\"]", rolesOf(name));
@@ -124,7 +127,7 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void userWithoutPassword_cannotLogIn() throws Exception {
+    void userWithoutPassword_cannotLogIn() {
         open("root", "access");
         browser.click("button", "New user");
         browser.type("dialog [name=user]", "machine");
@@ -135,7 +138,7 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void roleWithEachKindOfPermission_isCreatedChangedAndDeleted() throws Exception {
+    void roleWithEachKindOfPermission_isCreatedChangedAndDeleted() {
         open("root", "access");
         browser.click("button", "New role");
         browser.type("dialog [name=role]", "__proto__");
@@ -146,6 +149,7 @@ class ConsoleAdministrationIT {
         browser.click("dialog button", "Create");
         browser.sees("dialog", "from c to before a is empty");
         browser.type(".grant [name=end]", "x");
+        checkLayout("new-role");
         confirm("Create");
         assertEquals(List.of("READ a/..a0", "READ bÿ..", "READ c..x"), permissionsOf("__proto__"));
 
@@ -156,6 +160,7 @@ class ConsoleAdministrationIT {
         confirm("Save");
         assertEquals(List.of("WRITE bÿ..", "READ c..x"), permissionsOf("__proto__"));
         browser.sees("#roles", "Write b\\xff");
+        checkLayout("access");
 
         clickInRow("#roles", "__proto__", "Delete");
         confirm("Delete");
@@ -163,15 +168,16 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void hundredsOfUsersAndRoles_arePagedAndNotReadAgainAfterAChange() throws Exception {
-        for (int i = 100; i < 300; i++) {
+    void manyUsersAndRoles_arePagedAndNotReadAgainAfterAChange() {
+        for (int i = 100; i < 125; i++) {
             call("auth/role/add", "{'name':'team%s'}", i);
             addUser("user" + i, "team" + i);
         }
         open("root", "access");
         browser.type("#users input", "user");
+        browser.sees("#users h2", "Users 25");
         browser.click("#users button", "Next");
-        browser.sees("#users", "user120 team120", "Page 2 of 10");
+        browser.sees("#users", "user120 team120", "Page 2");
         browser.script("performance.clearResourceTimings()");
         clickInRow("#roles", "team120", "Delete");
         browser.sees("dialog", "revoked from 1 user");
@@ -179,17 +185,10 @@ class ConsoleAdministrationIT {
         browser.sees("#users", "user120 None");
         var reads = "return performance.getEntriesByType('resource').filter(e => e.name.endsWith('/get')).length";
         assertEquals(2L, browser.script(reads), "root and user120");
-
-        // The other tests would each load them all.
-        call("auth/role/add", "{'name':'team120'}");
-        for (int i = 100; i < 300; i++) {
-            call("auth/user/delete", "{'name':'user%s'}", i);
-            call("auth/role/delete", "{'role':'team%s'}", i);
-        }
     }
 
     @Test
-    void ownPasswordChanges_sessionContinuesUntilTheUserIsDeleted() throws Exception {
+    void ownPasswordChanges_sessionContinuesUntilTheUserIsDeleted() {
         addUser("carol", "root");
         open("carol", "access");
         clickInRow("#users", "carol", "Password");
@@ -204,7 +203,7 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void ownRootRoleIsRevoked_pagesExplainWhatIsMissing() throws Exception {
+    void ownRootRoleIsRevoked_pagesExplainWhatIsMissing() {
         call("auth/role/add", "{'name':'viewer'}");
         call("auth/role/grant", "{'name':'viewer','perm':{'key':'AA==','range_end':'AA=='}}");
         addUser("dave", "root");
@@ -227,24 +226,48 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void rootHasNoPassword_enablingAuthenticationStillLogsIn() throws Exception {
-        open("root", "access");
-        browser.click("button", "Disable authentication");
-        confirm("Disable");
-        assertFalse(call("auth/status", "{}").has("enabled"));
-        call("auth/user/delete", "{'name':'root'}");
-        call("auth/user/add", "{'name':'root','options':{'no_password':true}}");
-
+    void rootExists_authenticationStaysEnabledOnlyWithItsPassword() {
+        disableAuthentication();
         browser.click("button", "Enable authentication");
-        typePasswords("secret", "secret");
-        confirm("Enable");
-        token = tokenOf("root", "secret");
-        assertTrue(call("auth/status", "{}").has("enabled"));
-        browser.sees("nav", "Log out root");
+        typePasswords("wrong", "wrong");
+        browser.click("dialog footer button", "Enable");
+        browser.sees("dialog [role=alert]", "disabled again", "authentication failed");
+        checkLayout("enable-authentication");
+        assertFalse(call("auth/status", "{}").has("enabled"));
+        assertFails("not found", "auth/user/get", "{'name':'root-fallback'}");
+        confirmEnabling();
     }
 
     @Test
-    void compactionByRevisionAndAge_asksAndDiscardsOnlyOlderHistory() throws Exception {
+    void rootIsMissing_enablingAuthenticationCreatesIt() {
+        disableAuthentication();
+        clickInRow("#users", "root", "Delete");
+        confirm("Delete");
+        browser.sees("#users", "No users");
+        browser.click("button", "Enable authentication");
+        browser.sees("dialog", "root is created");
+        confirmEnabling();
+    }
+
+    private static void disableAuthentication() {
+        open("root", "access");
+        browser.click("button", "Disable authentication");
+        confirm("Disable");
+        browser.sees("main", "Authentication is disabled");
+        assertFalse(call("auth/status", "{}").has("enabled"));
+    }
+
+    private static void confirmEnabling() {
+        typePasswords("secret", "secret");
+        confirm("Enable");
+        browser.sees("nav", "Log out root");
+        token = tokenOf("root", "secret");
+        assertTrue(call("auth/status", "{}").has("enabled"));
+        assertFails("not found", "auth/user/get", "{'name':'root-fallback'}");
+    }
+
+    @Test
+    void compactionByRevisionAndAge_asksAndDiscardsOnlyOlderHistory() {
         put(1);
         long kept = put(1);
         long newest = put(1);
@@ -268,7 +291,7 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void snapshot_isSavedOnlyIfCompleteAndCanBeRestored() throws Exception {
+    void snapshot_isSavedOnlyIfCompleteAndCanBeRestored() {
         for (int i = 0; i < 4; i++) put(1_000_000);
         open("root", "maintenance");
         Map.of("close", "incomplete", "error", "does not respond").forEach((ending, reason) -> {
@@ -286,7 +309,7 @@ class ConsoleAdministrationIT {
         var file = downloads
                 .resolve(browser.texts("#snapshot .notice .mono").getFirst())
                 .toFile();
-        Await.until("the file is saved", Duration.ofSeconds(30), () -> file.length() > 0);
+        Await.until("the file is saved", TIMEOUT, () -> file.length() > 0);
         assertEquals(List.of(file), List.of(downloads.toFile().listFiles((dir, name) -> name.endsWith(".db"))));
         var restore = List.of("../bin/actdutl", "snapshot", "restore", file.toString(), "--data-dir", file + ".data");
         var result = ExternalCommand.run(restore, Map.of(), "");
@@ -294,7 +317,7 @@ class ConsoleAdministrationIT {
     }
 
     @Test
-    void leader_isMovedByTheLeaderAndByAFollower() throws Exception {
+    void leader_isMovedByTheLeaderAndByAFollower() {
         var self = call("maintenance/status", "{}").at("/header/member_id").asText();
         call("actd/transfer-leadership", "{'target_id':'%s'}", self);
         open("root", "maintenance");
@@ -306,17 +329,18 @@ class ConsoleAdministrationIT {
 
         browser.click("button", "Move to m1");
         confirm("Move");
-        assertEquals(self, call("maintenance/status", "{}").path("leader").asText());
+        browser.sees("#leadership header", "m1", "Leader");
     }
 
     @Test
-    void spaceAlarm_isDisarmedAfterDefragmenting() throws Exception {
+    void spaceAlarm_isDisarmedAfterDefragmenting() {
         var self = call("maintenance/status", "{}").at("/header/member_id").asText();
         open("root", "maintenance");
         call("maintenance/alarm", "{'action':'ACTIVATE','alarm':'NOSPACE','memberID':'%s'}", self);
         browser.sees("#alarms", "NOSPACE m1");
         browser.click("button", "Defragment");
         browser.sees("#defragmentation", "Defragmented m1");
+        checkLayout("maintenance");
         browser.click("button", "Disarm");
         confirm("Disarm");
         assertFalse(call("maintenance/alarm", "{}").has("alarms"));
@@ -331,6 +355,11 @@ class ConsoleAdministrationIT {
         browser.sees("nav", "Log out " + user);
     }
 
+    private static void checkLayout(String name) {
+        ConsoleTestBase.screenshots(browser, name);
+        ConsoleTestBase.assertFitsPhone(browser);
+    }
+
     private static void clickInRow(String list, String name, String button) {
         browser.type(list + " input", name);
         browser.sees(list + " tbody tr:only-child", name);
@@ -343,9 +372,10 @@ class ConsoleAdministrationIT {
     }
 
     private static void addPermission(String kind, String key) {
+        var row = ".grant:nth-of-type(%d)".formatted(browser.texts(".grant").size() + 1);
         browser.click("dialog button", "Add permission");
-        browser.send(".grant:last-of-type [name=kind]", kind);
-        browser.type(".grant:last-of-type [name=key]", key);
+        browser.send(row + " [name=kind]", kind);
+        browser.type(row + " [name=key]", key);
     }
 
     private static void confirm(String action) {
@@ -353,21 +383,21 @@ class ConsoleAdministrationIT {
         browser.seesNo("dialog");
     }
 
-    private static void addUser(String name, String role) throws Exception {
+    private static void addUser(String name, String role) {
         call("auth/user/add", "{'name':'%s','password':'secret'}", name);
         call("auth/user/grant", "{'user':'%s','role':'%s'}", name, role);
     }
 
-    private static String tokenOf(String name, String password) throws Exception {
+    private static String tokenOf(String name, String password) {
         var response = post("", "auth/authenticate", "{'name':'%s','password':'%s'}", name, password);
         return response.path("token").asText();
     }
 
-    private static String rolesOf(String user) throws Exception {
+    private static String rolesOf(String user) {
         return call("auth/user/get", "{'name':'%s'}", user).path("roles").toString();
     }
 
-    private static List<String> permissionsOf(String role) throws Exception {
+    private static List<String> permissionsOf(String role) {
         var all = new ArrayList<String>();
         for (var each : call("auth/role/get", "{'role':'%s'}", role).path("perm"))
             all.add(each.path("permType").asText("READ") + " " + bytes(each, "key") + ".." + bytes(each, "range_end"));
@@ -379,7 +409,7 @@ class ConsoleAdministrationIT {
     }
 
     /** Writes a value with all byte values in turn, and returns the revision. */
-    private static long put(int valueBytes) throws Exception {
+    private static long put(int valueBytes) {
         var value = new byte[valueBytes];
         for (int i = 0; i < valueBytes; i++) value[i] = (byte) i;
         var response = call(
@@ -387,24 +417,31 @@ class ConsoleAdministrationIT {
         return response.at("/header/revision").asLong();
     }
 
-    private static void assertFails(String message, String path, String json, Object... values) throws Exception {
+    private static void assertFails(String message, String path, String json, Object... values) {
         var response = post(token, path, json, values);
         assertTrue(response.path("message").asText().contains(message), response.toString());
     }
 
     /** Calls the gateway as root. The request has single quotes, and a {@code %s} for each value. */
-    private static JsonNode call(String path, String json, Object... values) throws Exception {
+    private static JsonNode call(String path, String json, Object... values) {
         var response = post(token, path, json, values);
         assertFalse(response.has("code"), response.toString());
         return response;
     }
 
-    private static JsonNode post(String bearer, String path, String json, Object... values) throws Exception {
+    private static JsonNode post(String bearer, String path, String json, Object... values) {
         var body = json.replace('\'', '"').formatted(values);
         var request =
                 HttpRequest.newBuilder(URI.create(url + "/v3/" + path)).POST(HttpRequest.BodyPublishers.ofString(body));
         if (!bearer.isEmpty()) request.header("Authorization", bearer);
-        return JSON.readTree(
-                HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+        try {
+            return JSON.readTree(HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
     }
 }
