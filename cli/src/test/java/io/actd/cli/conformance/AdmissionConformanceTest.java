@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.base.Joiner;
 import com.google.protobuf.ByteString;
 import io.actd.actors.request.auth.Authenticate;
+import io.actd.actors.request.cluster.Diagnose;
 import io.actd.actors.request.cluster.StatusReport;
 import io.actd.actors.request.lease.LeaseKeepAlive;
 import io.actd.actors.request.lease.LeaseList;
@@ -71,6 +72,7 @@ class AdmissionConformanceTest {
             QuotaList.class,
             RevisionAt.class,
             Decode.class,
+            Diagnose.class,
             LeaseList.class,
             LeaseQuery.TimeToLive.class,
             LeaseGrant.class);
@@ -283,6 +285,7 @@ class AdmissionConformanceTest {
         server.start(Map.of("quota-backend-bytes", "" + quota)).logIn();
         var all = Case.representatives(fixture);
         var puts = all.stream()
+                .filter(each -> !each.isReadOnly())
                 .filter(each -> each.operation().request().getSerializedSize() > valueBytes)
                 .toList();
         var undos =
