@@ -80,7 +80,8 @@ function Compaction({ status }) {
 
 function Leadership({ status }) {
   const [target, setTarget] = useState(null);
-  const voters = status.members.filter(({ member }) => !member.isLearner);
+  const voters = status.members.filter(({ member }) => !member.isLearner)
+    .sort((a, b) => memberName(status, a.member.ID).localeCompare(memberName(status, b.member.ID)));
   const preferredZone = status.managed?.settings.leader_zone;
   return html`<${Task} id="leadership" title="Leader">
     ${voters.map(({ member, reachable, stopping, zone }) => html`<header key=${member.ID}>

@@ -82,7 +82,7 @@ function Row({ row, onChange, onRemove }) {
     <select ...${field('type', 'Access')}>${options(TYPES)}</select>
     <select ...${field('kind', 'Applies to')}>${options(KINDS)}</select>
     ${row.kind !== 'all' && html`<input class="mono" ...${field('key', first)} placeholder=${first} required />`}
-    ${row.kind === 'range' && html`<input class="mono" ...${field('end', 'To before')} placeholder="No end" />`}
+    ${row.kind === 'range' && html`<span class="muted">to before</span><input class="mono" ...${field('end', 'To before')} placeholder="No end" />`}
     <button type="button" onClick=${onRemove}>Remove</button>
   </div>`;
 }

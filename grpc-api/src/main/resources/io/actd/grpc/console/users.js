@@ -88,7 +88,7 @@ export function EnableDialog({ auth, onClose }) {
     <p>${rootExists ? 'The user root keeps its password, and gets the role root' : 'The user root is created with this password'}. You are logged in as root.</p>
     <${PasswordFields} label="Password of root" />
     ${rootExists && html`<p class="muted">
-      If the password is wrong, authentication is disabled again. For that, a user ${FALLBACK_USER} has this password and the role root for a moment.
+      If the password is wrong, authentication is disabled again. For that, a user <span class="mono">${FALLBACK_USER}</span> has this password and the role root for a moment.
     </p>`}
   <//>`;
 }

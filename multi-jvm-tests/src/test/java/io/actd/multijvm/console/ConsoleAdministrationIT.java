@@ -74,7 +74,7 @@ class ConsoleAdministrationIT {
         var key = Files.writeString(servers.newDirectory().resolve("key"), "k".repeat(64));
         var jwt = "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key;
         var configs =
-                servers.configureCluster(ServerUnderTest.ACTD, 2, jwt, "--bcrypt-cost=4", "--election-timeout=5000");
+                servers.configureCluster(ServerUnderTest.ACTD, 2, jwt, "--bcrypt-cost=4", "--election-timeout=10000");
         var members = configs.stream().map(servers::launch).toList();
         members.forEach(ServerProcess::awaitReady);
         url = "http://" + members.getFirst().endpoint();
