@@ -68,25 +68,18 @@ final class ConsoleEndpoint {
             "usage.js",
             "users.js",
             "values.js");
-    private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.19/";
+    private static final String WEBJARS = "/META-INF/resources/webjars/";
+    private static final String CODEMIRROR = WEBJARS + "codemirror/5.65.19/";
     /** The versions are those in the POM. */
-    private static final Map<String, String> LIBRARIES = Map.of(
-            "lib/preact.js",
-            "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
-            "lib/codemirror.js",
-            CODEMIRROR + "lib/codemirror.js",
-            "lib/codemirror.css",
-            CODEMIRROR + "lib/codemirror.css",
-            "lib/codemirror-json.js",
-            CODEMIRROR + "mode/javascript/javascript.js",
-            "lib/codemirror-yaml.js",
-            CODEMIRROR + "mode/yaml/yaml.js",
-            "lib/uplot.js",
-            "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.esm.js",
-            "lib/uplot.css",
-            "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css",
-            "lib/diff.js",
-            "/META-INF/resources/webjars/diff/5.1.0/lib/index.mjs");
+    private static final Map<String, String> LIBRARIES = Map.ofEntries(
+            Map.entry("lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js"),
+            Map.entry("lib/codemirror.js", CODEMIRROR + "lib/codemirror.js"),
+            Map.entry("lib/codemirror.css", CODEMIRROR + "lib/codemirror.css"),
+            Map.entry("lib/codemirror-json.js", CODEMIRROR + "mode/javascript/javascript.js"),
+            Map.entry("lib/codemirror-yaml.js", CODEMIRROR + "mode/yaml/yaml.js"),
+            Map.entry("lib/uplot.js", WEBJARS + "uplot/1.6.30/dist/uPlot.esm.js"),
+            Map.entry("lib/uplot.css", WEBJARS + "uplot/1.6.30/dist/uPlot.min.css"),
+            Map.entry("lib/diff.js", WEBJARS + "diff/5.1.0/lib/index.mjs"));
 
     /** Keys and values are untrusted. With Trusted Types and no policy, the browser rejects all HTML from strings. */
     private static final List<HttpHeader> HEADERS = List.of(

@@ -1,7 +1,7 @@
 // The field in which a value is typed. It is CodeMirror 5, loaded on first use: version 6 needs a bundler or an inline import map.
 import { html, useLayoutEffect, useMemo, useRef, useState } from './lib/preact.js';
 import { Badge, Loaded, useQuery } from './components.js';
-import { indent } from './values.js';
+import { indent, oneLine } from './values.js';
 
 const MODES = { JSON: 'application/json', YAML: 'text/x-yaml' };
 const DETECTED_LENGTH = 1000;
@@ -28,6 +28,8 @@ function detectLanguage(key, text) {
   return /^(---$|(- )?[\w./-]+:( |$))/m.test(start) ? 'YAML' : 'Text';
 }
 
+const finalNewline = text => (text.endsWith('\n') ? '\n' : '');
+
 function jsonError(text) {
   try {
     JSON.parse(text.replace(/^\ufeff/, ''));
@@ -37,29 +39,44 @@ function jsonError(text) {
   }
 }
 
-/** The state of a ValueField. Call check() before saving `text`: it throws for broken JSON that the user has not accepted. */
+/** JSON on one line is edited indented, like the viewer shows it, if join() restores it exactly. */
+function layoutOf(original) {
+  if (!/^[{[].{2,}\n?$/.test(original) || jsonError(original)) return { initial: original };
+  const initial = indent(original);
+  const join = ['', ' '].map(space => text => oneLine(text, space) + finalNewline(original)).find(each => each(initial) === original);
+  return join ? { initial, join } : { initial: original };
+}
+
+/** The state of a ValueField. result() returns the text to save, and throws for broken JSON that the user has not accepted. */
 export function useDraft(key, original, hex) {
-  const [text, setText] = useState(original);
+  const { initial, join } = useMemo(() => layoutOf(original), []);
+  const [text, setText] = useState(initial);
+  const [joined, setJoined] = useState(Boolean(join));
   const [warned, setWarned] = useState(false);
   const [accepted, setAccepted] = useState(false);
-  const language = hex ? 'Hex' : detectLanguage(key, original) === 'JSON' ? 'JSON' : detectLanguage(key, text);
+  const language = hex ? 'Hex' : join || detectLanguage(key, original) === 'JSON' ? 'JSON' : detectLanguage(key, text);
   const error = useMemo(() => language === 'JSON' && jsonError(text), [language, text]);
-  function check() {
-    if (!error || accepted) return;
+  function result() {
+    if (!error) return joined ? join(text) : text;
+    if (accepted) return text;
     setWarned(true);
     throw new Error(`Not saved: the value is not valid JSON. ${error}`);
   }
-  return { text, setText, language, error, warned, accepted, setAccepted, check };
+  return { text, setText, language, error, warned, accepted, setAccepted, join, joined, setJoined, result, changed: text !== initial };
 }
 
-export function ValueField({ draft: { text, setText, language, error, warned, accepted, setAccepted }, autofocus }) {
+export function ValueField({ draft: { text, setText, language, error, warned, accepted, setAccepted, join, joined, setJoined }, autofocus }) {
   const { data, error: loadError } = useQuery(() => (library ??= loadLibrary()), []);
-  const format = () => setText(indent(text) + (text.endsWith('\n') ? '\n' : ''));
+  const format = () => setText(indent(text) + finalNewline(text));
   return html`<div class="code">
     <header>
+      <span class="muted">Value</span>
       <${Badge} tone=${error ? 'warn' : ''}>${error ? 'Invalid JSON' : language}<//>
       ${error && warned && html`<label class="inline">
         <input type="checkbox" checked=${accepted} onChange=${event => setAccepted(event.target.checked)} />Allow invalid JSON
+      </label>`}
+      ${join && !error && html`<label class="inline">
+        <input type="checkbox" checked=${joined} onChange=${event => setJoined(event.target.checked)} />Store on one line
       </label>`}
       ${language === 'JSON' && html`<button type="button" disabled=${Boolean(error)} onClick=${format}>Format</button>`}
     </header>

@@ -83,7 +83,14 @@ export function PagedArray({ items, pageSize, children }) {
     <${Pager} index=${index} hasNext=${index < last} onPrevious=${() => choose(index - 1)} onNext=${() => choose(index + 1)} />`;
 }
 
-const Pager = ({ index, hasNext, onPrevious, onNext }) => (hasNext || index > 0) && html`<div class="pager">
+/** Shows the top of the list whose pager was used, in a card that scrolls or on the page. */
+function scrollToTop({ target, currentTarget: { parentElement: list } }) {
+  if (!target.matches('button')) return;
+  if (list.getBoundingClientRect().top < 0) list.scrollIntoView();
+  list.closest('.card, dialog .content')?.scrollTo(0, 0);
+}
+
+const Pager = ({ index, hasNext, onPrevious, onNext }) => (hasNext || index > 0) && html`<div class="pager" onClickCapture=${scrollToTop}>
   <button type="button" disabled=${!index} onClick=${onPrevious}>Previous</button>
   <span class="muted">Page ${index + 1}</span>
   <button type="button" disabled=${!hasNext} onClick=${onNext}>Next</button>
@@ -143,7 +150,8 @@ export const Badge = ({ tone = '', children }) => html`<span class="badge ${tone
 export const Bar = ({ value = 0, max, tone = '' }) =>
   html`<span class="bar ${tone}"><i style=${{ width: `${Math.min(100, (100 * value) / max || 0)}%` }} /></span>`;
 
-export const KeyLink = ({ name }) => html`<a class="mono" href=${link('keys', { key: name })}>${showKey(name)}</a>`;
+/** The label leaves out the folder, if one is given. */
+export const KeyLink = ({ name, folder = '' }) => html`<a class="mono" href=${link('keys', { key: name })}>${showKey(name.slice(folder.length) || name)}</a>`;
 
 /**
  * A column name that starts with # is that of numbers. `head` replaces the header cells. On a narrow screen each row is a block under its

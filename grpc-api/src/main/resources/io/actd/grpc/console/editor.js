@@ -77,14 +77,13 @@ function Editor({ current, onClose }) {
   const codec = useMemo(() => codecFor(current.value), []);
   const draft = useDraft(key, codec.draft, codec.hex);
   const save = useAction(async () => {
-    draft.check();
-    const put = { key: btoa(key), value: btoa(codec.encode(draft.text)), ignore_lease: Boolean(base?.lease) };
+    const put = { key: btoa(key), value: btoa(codec.encode(draft.result())), ignore_lease: Boolean(base?.lease) };
     await compareAndSet(key, base?.mod_revision ?? 0, { request_put: put }, 'Not saved: the key has changed since you began to edit.');
     onClose();
   });
   function onKeyDown(event) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) save.run(event);
-    if (event.key === 'Escape' && draft.text === codec.draft) onClose();
+    if (event.key === 'Escape' && !draft.changed) onClose();
   }
   return html`<form class="editor" onSubmit=${save.run} onKeyDown=${onKeyDown}>
     ${current?.mod_revision !== base?.mod_revision && !save.busy && html`
@@ -116,9 +115,8 @@ export function NewKeyDialog({ folder, onClose }) {
   const [name, setName] = useState(showKey(folder));
   const draft = useDraft(name, '');
   async function create() {
-    draft.check();
     const key = parseKey(name);
-    await compareAndSet(key, 0, { request_put: { key: btoa(key), value: btoa(utf8(draft.text)) } }, 'This key exists already.');
+    await compareAndSet(key, 0, { request_put: { key: btoa(key), value: btoa(utf8(draft.result())) } }, 'This key exists already.');
     go('keys', { key });
   }
   return html`<${Dialog} title="New key" action="Create" onConfirm=${create} onClose=${onClose}>

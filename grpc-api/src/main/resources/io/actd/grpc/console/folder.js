@@ -39,13 +39,13 @@ async function summarize(key) {
   }
 }
 
-export const KeyList = ({ ranges }) => html`<div class="key-list">
+export const KeyList = ({ ranges, folder }) => html`<div class="key-list">
   <${Paged} load=${from => readPage(ranges, from)} refresh=${LIVE}>${kvs => html`
-    <${Table} columns=${['Key', 'Value', '#Size', '#Version', '#Mod revision']}>${kvs.map(kv => html`<${Row} key=${kv.key} kv=${kv} />`)}<//>`}
+    <${Table} columns=${['Key', 'Value', '#Size', '#Version', '#Mod revision']}>${kvs.map(kv => html`<${Row} key=${kv.key} kv=${kv} folder=${folder} />`)}<//>`}
   <//>
 </div>`;
 
-function Row({ kv }) {
+function Row({ kv, folder }) {
   const row = useRef();
   const [visible, setVisible] = useState(false);
   const [summary, setSummary] = useState({});
@@ -63,8 +63,9 @@ function Row({ kv }) {
     return () => (cancelled = true);
   }, [wanted, summary]);
   return html`<tr ref=${row}>
-    <td><${KeyLink} name=${kv.key} /></td>
-    <td>${summary.label ? html`<${Badge} tone=${summary.tone}>${summary.label}<//>` : html`<div class="preview mono muted">${summary.text}</div>`}</td>
+    <td><${KeyLink} name=${kv.key} folder=${folder} /></td>
+    <td>${summary.label ? html`<div class="preview" title=${summary.label}><${Badge} tone=${summary.tone}>${summary.label}<//></div>`
+      : html`<div class="preview mono muted">${summary.text}</div>`}</td>
     <td class="number">${summary.size ?? '…'}</td>
     <td class="number">${count(kv.version)}</td>
     <td class="number">${count(kv.mod_revision)}</td>

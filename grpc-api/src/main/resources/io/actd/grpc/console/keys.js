@@ -12,8 +12,10 @@ import { ExportButton, ImportDialog } from './transfer.js';
 import { Tree } from './tree.js';
 import { UndoHint } from './undo.js';
 
+const folderOf = path => path.slice(0, path.lastIndexOf('/') + 1);
+
 export function Keys({ parameters: { key, prefix = '', search, values } }) {
-  const folder = key ? key.slice(0, key.lastIndexOf('/') + 1) : prefix;
+  const folder = key ? folderOf(key) : prefix;
   return html`
     <${PageHeader} title="Keys">
       <${SearchForm} search=${search} values=${values} />
@@ -63,6 +65,7 @@ function FolderView({ prefix }) {
   return html`
     <header>
       <${Breadcrumbs} page="keys" path=${prefix} />
+      ${total > 0 && html`<span class="muted">${plural(total, 'key')}</span>`}
       <div class="actions">
         <a class="button" href=${link('history', { prefix: prefix || undefined })}>History</a>
         <a class="button" href=${link('usage', { prefix: prefix || undefined })}>Usage</a>
@@ -76,7 +79,7 @@ function FolderView({ prefix }) {
       </div>
     </header>
     <${Loaded} query=${query}>${() => total
-      ? html`<${KeyList} ranges=${ranges} /><p class="pager muted">${plural(total, 'key')}</p>`
+      ? html`<${KeyList} ranges=${ranges} folder=${folderOf(prefix)} />`
       : html`<${Empty} title="No keys here">${ranges.length ? 'Create one with “New key”, or import a file.' : `The roles of ${state.user.name} allow reading none.`}<//>`}
     <//>`;
 }

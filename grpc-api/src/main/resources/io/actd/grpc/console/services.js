@@ -1,7 +1,7 @@
 // Which services are up? Joins the instances with the definitions and the states of their checks, all by NAME/ADDRESS.
-import { html, useMemo, useState } from './lib/preact.js';
-import { read, readableRanges, state } from './api.js';
-import { contains, showKey, utf8 } from './bytes.js';
+import { html, useMemo, useRef, useState } from './lib/preact.js';
+import { call, read, readableRanges, state } from './api.js';
+import { contains, rangeFields, showKey, utf8 } from './bytes.js';
 import { Badge, Card, Empty, Icon, Loaded, PageHeader, PagedArray, Table, link, useQuery } from './components.js';
 import { count, hexId, plural, time } from './format.js';
 import { parseJson } from './values.js';
@@ -29,7 +29,21 @@ function isAddress(address) {
   return port <= 65535 && (isIpv6(ipv6) || IPV4.test(host) || HOST_NAME.test(host));
 }
 
-/** Reads all instances that the user may read, at one revision. */
+/** Returns `previous` with a newer revision if only other keys have changed since, and else reads all instances. */
+async function refreshInstances(previous, servicePrefix, signal) {
+  if (!previous) return readInstances(servicePrefix, signal);
+  let revision;
+  for (const range of [servicePrefix, CHECKS, STATES].flatMap(readableRanges)) {
+    const request = { ...rangeFields(range), after_revision: previous.revision, limit: 1, keys_only: true, serializable: true };
+    // Fails after a compaction.
+    const page = await call('actd/changes', request).catch(() => null);
+    if (!page || page.changes || page.next_page_token) return readInstances(servicePrefix, signal);
+    revision ??= page.header.revision;
+  }
+  return { ...previous, revision };
+}
+
+/** Returns { all, revision }: the instances that the user may read. */
 async function readInstances(servicePrefix, signal) {
   let revision;
   /** The keys under a prefix by the rest of their names. Of a value, only pick(json) is kept. */
@@ -52,10 +66,11 @@ async function readInstances(servicePrefix, signal) {
   const checks = await records(CHECKS, ({ type }) => ({ type: text(type) }));
   const results = await records(STATES, ({ status, output, since }) => ({ status, output: text(output), since: Number.isInteger(since) && since }));
   const ranges = readableRanges('');
-  return [...new Set([...published.keys(), ...checks.keys()])].sort().map(id => {
+  const all = [...new Set([...published.keys(), ...checks.keys()])].sort().map(id => {
     const readable = [servicePrefix, CHECKS, STATES].every(prefix => ranges.some(range => contains(range, prefix + id)));
     return instance(id, published.get(id), checks.get(id), results.get(id), readable);
   });
+  return { all, revision };
 }
 
 function instance(id, record, check, storedResult, readable) {
@@ -91,12 +106,14 @@ function groupByService(all) {
 export function Services({ parameters: { health } }) {
   const prefix = utf8(state.status.service_prefix ?? '');
   const [filter, setFilter] = useState('');
-  const query = useQuery(signal => readInstances(prefix, signal), [prefix], REFRESH);
+  const previous = useRef();
+  const query = useQuery(signal => refreshInstances(previous.current, prefix, signal), [], REFRESH);
+  previous.current = query.data;
   return html`
     <${PageHeader} title="Services">
       <input type="search" placeholder="Name or address  ( / )" aria-label="Filter" value=${filter} onInput=${event => setFilter(event.target.value)} />
     <//>
-    <${Loaded} query=${query}>${all => all.length
+    <${Loaded} query=${query}>${({ all }) => all.length
       ? html`<${ServiceList} all=${all} health=${health} filter=${filter.trim().toLowerCase()} />`
       : html`<${Card}><${Empty} title="No services">
           Instances are the keys under <span class="mono">${showKey(prefix)}</span> that you may read. Add one with <span class="mono">actdctl service register</span>.
@@ -138,7 +155,7 @@ function Service({ name, counts, total, instances, alone }) {
         ${counts.map(([health, number]) => html`<${Badge} tone=${TONES[health]}>${count(number)} ${health}<//>`)}
       </span>
       ${!open && ['critical', 'invalid'].includes(worst.health) && html`
-        <span class="muted"><span class="mono">${worst.address}</span> ${worst.output}</span>`}
+        <span class="muted worst"><span class="mono">${worst.address}</span> ${worst.output}</span>`}
     </button>
     ${open && html`<${PagedArray} items=${instances} pageSize=${PAGE_SIZE}>${page => html`<${Instances} instances=${page} />`}<//>`}
   </section>`;

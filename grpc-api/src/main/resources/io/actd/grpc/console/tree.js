@@ -29,14 +29,16 @@ function keepSelectionInView(pane) {
     if (row && (row.top < view.top || row.bottom > view.bottom)) pane.scrollTop += row.top - view.top - view.height / 2;
   }
   const observer = new MutationObserver(scroll);
+  const resizes = new ResizeObserver(scroll);
   const aborter = new AbortController();
   function stop() {
     observer.disconnect();
+    resizes.disconnect();
     aborter.abort();
   }
   observer.observe(pane, { childList: true, subtree: true });
   for (const type of ['pointerdown', 'wheel', 'keydown']) pane.addEventListener(type, stop, { passive: true, signal: aborter.signal });
-  scroll();
+  resizes.observe(pane);
   return stop;
 }
 

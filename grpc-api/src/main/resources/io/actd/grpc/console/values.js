@@ -34,6 +34,9 @@ export function indent(json) {
   }).join('');
 }
 
+/** The inverse of indent(). The space follows each comma and colon. */
+export const oneLine = (json, space) => json.match(JSON_TOKEN).map(token => (/[,:]$/.test(token) ? token + space : token)).join('');
+
 function hexDump(bytes) {
   return (bytes.match(/[^]{1,16}/g) ?? [])
     .map((line, i) => `${(i * 16).toString(16).padStart(6, '0')}  ${toHex(line).padEnd(47)}  ${line.replace(/[^ -~]/g, '.')}`)

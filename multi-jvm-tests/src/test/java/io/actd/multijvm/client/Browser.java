@@ -27,7 +27,8 @@ import org.openqa.selenium.logging.LogType;
 
 /** A headless Chromium. Elements are named by CSS selectors, and every step waits until it is possible. */
 public final class Browser implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("actd.browser-timeout", 90));
+    /** How long a step may take. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("actd.browser-timeout", 90));
     /** The page may move between WebDriver's locating an element and its click. Such a click is cancelled. */
     private static final String FIND_CLICK_TARGET = """
             window.clickGuard?.abort();
@@ -113,6 +114,15 @@ public final class Browser implements AutoCloseable {
                 return element?.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
                 """;
         await(selector + " is in view", () -> Boolean.TRUE.equals(script(isVisible, selector)));
+    }
+
+    /** Waits until the script returns an empty array. */
+    public void findsNothing(String script) {
+        try {
+            await("the script finds nothing", () -> List.of().equals(script(script)));
+        } catch (AssertionError e) {
+            throw new AssertionError(driver.getCurrentUrl() + " has " + script(script), e);
+        }
     }
 
     public List<String> texts(String selector) {

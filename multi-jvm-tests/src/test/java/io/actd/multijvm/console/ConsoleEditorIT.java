@@ -27,7 +27,7 @@ class ConsoleEditorIT extends ConsoleTestBase {
     void editedValue_keepsAllOtherBytes() {
         var values = List.of(
                 "{\r\n\t\"id\" : 12345678901234567890,  \r\n   \"ratio\": 1.10\r\n}\r\n",
-                "{\"b\":1e3,\"a\":2,\"a\":3}",
+                "{\"b\":1e3, \"a\":2,\"a\":3}",
                 "\357\273\277name: caf\303\251\302\240\n\n");
         for (var value : values) {
             var key = "editor/bytes" + values.indexOf(value);
@@ -36,6 +36,21 @@ class ConsoleEditorIT extends ConsoleTestBase {
             save();
             assertEquals(value + " ", get(key));
         }
+    }
+
+    @Test
+    void jsonOnOneLine_isEditedIndentedAndStoredInItsStyle() {
+        for (var style : List.of("{\"a\":\"b, c\",\"id\":1.10%s}", "{\"a\": [{}, 2], \"id\": 1.10%s}\n")) {
+            var key = "editor/line" + style.length();
+            edit(key, style.formatted(""));
+            browser.pressWithControl(Keys.END, "" + Keys.ARROW_UP + Keys.END + "7");
+            save();
+            assertEquals(style.formatted("7"), get(key));
+        }
+        edit("editor/indented", "{\"a\":1}");
+        browser.click("label", "Store on one line");
+        save();
+        assertEquals("{\n  \"a\": 1\n}", get("editor/indented"));
     }
 
     @Test
@@ -49,7 +64,7 @@ class ConsoleEditorIT extends ConsoleTestBase {
 
     @Test
     void format_keepsNumbersAndLineEnds() {
-        edit("editor/format", "{\"id\":12345678901234567890,\"a\":1.10}\r\n");
+        edit("editor/format", "{\"id\":12345678901234567890, \"a\":1.10}\r\n");
         browser.click("button", "Format");
         save();
         assertEquals("{\r\n  \"id\": 12345678901234567890,\r\n  \"a\": 1.10\r\n}\r\n", get("editor/format"));
@@ -59,6 +74,7 @@ class ConsoleEditorIT extends ConsoleTestBase {
     void brokenJson_isSavedOnlyOnRequest() {
         edit("editor/broken", "{\"a\":1}");
         typeValue("\"a\":2}");
+        browser.sees(".code .badge", "Invalid JSON");
         browser.pressWithControl(Keys.ENTER, "");
         browser.sees(".editor .notice", "not valid JSON");
         assertEquals("{\"a\":1}", get("editor/broken"));
@@ -85,7 +101,7 @@ class ConsoleEditorIT extends ConsoleTestBase {
         open("keys?key=" + key);
         browser.sees(".breadcrumbs", key);
         browser.click("button", "Edit");
-        browser.sees(".CodeMirror:focus-within");
+        browser.sees(".CodeMirror-focused");
     }
 
     private static void save() {

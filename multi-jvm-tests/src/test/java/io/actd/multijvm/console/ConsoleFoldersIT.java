@@ -26,11 +26,13 @@ class ConsoleFoldersIT extends ConsoleTestBase {
         for (int i = 0; i < 100_000; i++) values.put("folder/%05d".formatted(i), "value " + i);
         putAll(values);
         open("keys?prefix=folder/");
-        browser.sees("#detail", "folder/00049", "100,000 keys");
+        browser.sees("#detail", "00049", "100,000 keys");
+        browser.script("document.querySelector('#detail').scrollTop = 10000");
         browser.click("#detail button", "Next");
-        browser.sees(FIRST_ROW, "folder/00050 value 50 8 B");
+        browser.sees(FIRST_ROW, "00050 value 50 8 B");
+        browser.seesWithoutScrolling(FIRST_ROW);
         browser.click("#detail button", "Previous");
-        browser.sees(FIRST_ROW, "folder/00000 value 0 7 B");
+        browser.sees(FIRST_ROW, "00000 value 0 7 B");
 
         for (var name : List.of("00090", "90000", "90095", "50000")) {
             open("keys?key=folder/" + name);
@@ -52,7 +54,7 @@ class ConsoleFoldersIT extends ConsoleTestBase {
         open("keys?prefix=folder/");
         var lastRow = ".key-list tbody tr:last-child";
         browser.sees(FIRST_ROW, "small 5 B");
-        browser.sees(lastRow, "folder/large …");
+        browser.sees(lastRow, "large …");
 
         browser.script("document.querySelector(arguments[0]).scrollIntoView()", lastRow);
         browser.sees(lastRow, "xxx 1 MB");
@@ -63,13 +65,12 @@ class ConsoleFoldersIT extends ConsoleTestBase {
 
     @Test
     void valuesThatMayHoldSecrets_areOnlyNamed() {
-        put("folder/json", "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"data\":{\"a\":\"hunter2\"}}");
+        put("folder/json", "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"metadata\":{},\"data\":{\"a\":\"hunter2\"}}");
         put("folder/protobuf", "k8s\0\n\f\n\2v1\22\6Secret\22\16\22\f\n\1a\22\7hunter2");
         put("/health/checks/folder/a:80", "{\"type\":\"http\",\"headers\":{\"Authorization\":\"hunter2\"}}");
         var showsSecret = "return document.body.outerHTML.includes('hunter2')";
         open("keys?prefix=folder/");
-        browser.sees(".key-list tr:has(.badge:not(.bad))", "folder/json");
-        browser.sees(".key-list tr:has(.badge:not(.bad))", "folder/protobuf");
+        for (var name : List.of("json", "protobuf")) browser.sees(".key-list tr:has(.badge:not(.bad))", name);
         assertEquals(false, browser.script(showsSecret));
         open("keys?prefix=/health/checks/folder/");
         browser.sees(FIRST_ROW, "Health check");

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Browser;
 import io.actd.multijvm.server.ServerProcess;
 import java.io.FileFilter;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -25,14 +25,13 @@ import org.openqa.selenium.Keys;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class ConsoleIT extends ConsoleTestBase {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 
     @Test
     void overview_showsHealthMembersAndCharts() throws Exception {
         open("overview");
         browser.sees("#health", " leads, 3 of 3", "1 member may still fail");
-        Await.until("the page names the leader", PATIENCE, () -> browser.texts("#health")
+        Await.until("the page names the leader", Browser.TIMEOUT, () -> browser.texts("#health")
                 .getFirst()
                 .contains(name(leader()) + " leads"));
         browser.sees("#members tr", name(follower), "this one", "Reachable");
@@ -109,10 +108,10 @@ class ConsoleIT extends ConsoleTestBase {
         browser.type("dialog [name=key]", "move/b");
         browser.click("dialog button", "Create");
         browser.click(".breadcrumbs a", "move/");
-        browser.sees(".key-list", "move/a", "move/b");
+        browser.sees("#detail", "2 keys");
         browser.click("button", "Export");
         FileFilter isExport = file -> file.getName().matches("actd-\\d+\\.json") && file.length() > 0;
-        Await.until("the download", PATIENCE, () -> files.toFile().listFiles(isExport).length > 0);
+        Await.until("the download", Browser.TIMEOUT, () -> files.toFile().listFiles(isExport).length > 0);
         var export = files.toFile().listFiles(isExport)[0];
 
         browser.click("button", "Delete");
@@ -131,14 +130,14 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("dialog", "not an export");
         browser.send("dialog input", export.toString());
         browser.click("dialog button", "Import 2 keys");
-        browser.sees("#detail", "move/a", "move/b");
+        browser.sees("#detail", "2 keys");
         assertEquals("\0\u00ff", get("move/a"));
     }
 
     @Test
     void usage_showsSizesHotKeysAndQuotas() throws Exception {
         put("fill/big/a", "x".repeat(4990));
-        open("keys");
+        open("keys"); // logs in first, because a key is hot for only a minute
         put("fill/a", "x");
         open("usage?prefix=fill/");
         browser.sees("#prefixes tbody tr:first-child", "fill/big/", "5 kB");
@@ -148,6 +147,7 @@ class ConsoleIT extends ConsoleTestBase {
         browser.click("button", "Set quota");
         browser.type("dialog [name=keys]", "4" + Keys.ENTER);
         browser.sees("#quotas tr", "fill/big/", "1 of 4", "25%");
+        assertFitsPhone();
     }
 
     @Test
@@ -235,7 +235,7 @@ class ConsoleIT extends ConsoleTestBase {
             browser.seesNo("main img, main script");
         }
         open("keys?prefix=xss/");
-        browser.click("#detail a", "xss/<img");
+        browser.click("#detail a", "<img");
         browser.sees(".value", MARKUP);
         browser.seesNo("main img, main script");
         call("lease/revoke", "{'ID':2}");

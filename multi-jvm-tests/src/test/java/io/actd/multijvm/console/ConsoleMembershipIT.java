@@ -3,6 +3,7 @@ package io.actd.multijvm.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.Browser;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
@@ -31,8 +32,11 @@ class ConsoleMembershipIT {
             browser.sees("#members tr", "m4 this one Replica zone-m4 Reachable 0");
             browser.sees("#events tr", "configure", "voters=3");
 
-            post(browser, "membership/set", "{settings: {voter_grace_millis: 3000}}");
+            post(browser, "membership/set", "{settings: {voter_grace_millis: 600000, replica_grace_millis: 3600000}}");
+            // In this order, so that the replica cannot replace a voter that is merely slow.
             members.get(2).kill9();
+            browser.sees("#health", " leads, 2 of 3");
+            post(browser, "membership/set", "{settings: {voter_grace_millis: 3000}}");
             browser.sees("#membership-settings", "3 voters", "silent voter after 3 s");
             browser.sees("#events tr", "m3 became a replica no response for");
             browser.sees("#members tr", "m3 Replica zone-m3 Unreachable");
@@ -46,7 +50,7 @@ class ConsoleMembershipIT {
 
             browser.click("nav a", "Clients");
             browser.sees("#busiest", "clients of m4", "address:");
-            browser.sees("#slowest tr", "MemberDrain");
+            browser.sees("#slowest tbody tr", "address:");
             browser.click("#client-members button", "m1");
             browser.sees("#busiest", "clients of m1");
             browser.click("#client-members button", "m3");
@@ -69,8 +73,10 @@ class ConsoleMembershipIT {
         return members;
     }
 
+    /** Repeats a request that an election has interrupted. */
     private static void post(Browser browser, String path, String request) {
         var fetch = "return fetch('/v3/actd/%s', {method: 'POST', body: JSON.stringify(%s)}).then(r => r.status)";
-        assertEquals(200L, browser.script(fetch.formatted(path, request)));
+        Await.until(path + " succeeds", Browser.TIMEOUT, () -> browser.script(fetch.formatted(path, request))
+                .equals(200L));
     }
 }

@@ -2,6 +2,8 @@ package io.actd.multijvm.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Browser;
 import io.actd.testkit.InstanceValues;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +33,42 @@ class ConsoleServicesIT extends ConsoleTestBase {
         browser.sees(".service tbody tr:first-child", "10.0.0.3:80 Critical TCP", "refused");
         browser.sees(".service", "10.0.0.1:80 Unchecked", "10.0.0.2:80 Passing", "10.0.0.4:80 Pending", "bad Invalid");
         assertFitsPhone();
+    }
+
+    @Test
+    void openPage_readsInstancesAgainOnlyIfOneHasChanged() {
+        check("web/10.0.0.1:80", "critical", "refused");
+        open("services");
+        browser.sees(".service", "refused");
+        browser.script("performance.clearResourceTimings()");
+        Await.until("the page has checked its three prefixes twice", Browser.TIMEOUT, () -> {
+            put("/health/unrelated", "");
+            return requests("actd/changes") >= 6;
+        });
+        assertEquals(0, requests("kv/range"));
+
+        check("web/10.0.0.1:80", "critical", "timed out");
+        browser.sees(".service", "timed out");
+    }
+
+    @Test
+    void userWhoMayNotReadChecks_seesAnUnknownHealth() {
+        put("/services/web/10.0.0.1:80", "{\"Addr\":\"10.0.0.1:80\"}");
+        call("auth/role/add", "{'name':'discovery'}");
+        call("auth/user/add", "{'name':'discovery','password':'secret'}");
+        try {
+            call(
+                    "auth/role/grant",
+                    "{'name':'discovery','perm':{'key':'%s','range_end':'%s'}}",
+                    "/services/",
+                    "/services0");
+            call("auth/user/grant", "{'user':'discovery','role':'discovery'}");
+            open("discovery", "services");
+            browser.sees(".summary", "web 1 instance 1 unknown");
+        } finally {
+            call("auth/user/delete", "{'name':'discovery'}");
+            call("auth/role/delete", "{'role':'discovery'}");
+        }
     }
 
     @Test
@@ -74,6 +112,11 @@ class ConsoleServicesIT extends ConsoleTestBase {
         open("services");
         browser.sees(".service tr", "10.0.0.1:80 Pending HTTP");
         assertEquals(false, browser.script("return document.body.outerHTML.includes('hunter2')"));
+    }
+
+    private static long requests(String path) {
+        return (Long) browser.script(
+                "return performance.getEntries().filter(e => e.name.endsWith(arguments[0])).length", path);
     }
 
     private static void check(String id, String status, String output) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterables;
 import io.actd.multijvm.SecureCluster;
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.Browser;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -19,6 +20,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -110,7 +112,7 @@ abstract class ConsoleTestBase {
         members.forEach(ServerProcess::close);
         var cluster = new SecureCluster(servers, servers.newDirectory());
         members = cluster.start(
-                "--client-cert-auth=false", "--trusted-ca-file=", "--bcrypt-cost=4", "--election-timeout=3000");
+                "--client-cert-auth=false", "--trusted-ca-file=", "--bcrypt-cost=4", "--election-timeout=5000");
         follower = members.getFirst();
         if (leader() == follower) follower = members.getLast();
         console = cluster.endpoints().get(members.indexOf(follower)) + "/ui/";
@@ -161,7 +163,7 @@ abstract class ConsoleTestBase {
 
     static void assertFitsPhone(Browser browser) {
         browser.resize(PHONE_WIDTH, HEIGHT);
-        assertEquals(List.of(), browser.script(FIND_LAYOUT_FAULTS), "at " + browser.script("return location.hash"));
+        browser.findsNothing(FIND_LAYOUT_FAULTS);
         browser.resize(DESKTOP_WIDTH, HEIGHT);
     }
 
@@ -193,14 +195,20 @@ abstract class ConsoleTestBase {
         return "m" + (members.indexOf(member) + 1);
     }
 
+    /** Waits until {@link #follower} knows a leader that is alive. After an election, that may be itself. */
     static ServerProcess leader() {
-        call("kv/range", "{'key':'%s'}", "ready"); // waits for a leader
-        var status = call("actd/status", "{}");
-        for (var member : status.findValues("member")) {
-            if (member.path("ID").equals(status.path("leader")))
-                return members.get(Integer.parseInt(member.path("name").asText().substring(1)) - 1);
-        }
-        throw new AssertionError("no leader: " + status);
+        var leaders = new ArrayList<ServerProcess>();
+        Await.until("there is a leader", Browser.TIMEOUT, () -> {
+            var status = call("actd/status", "{}");
+            status.findValues("member").stream()
+                    .filter(member -> member.path("ID").equals(status.path("leader")))
+                    .map(member -> members.get(
+                            Integer.parseInt(member.path("name").asText().substring(1)) - 1))
+                    .filter(ServerProcess::isAlive)
+                    .forEach(leaders::add);
+            return !leaders.isEmpty();
+        });
+        return leaders.getFirst();
     }
 
     static void put(String key, String value) {
