@@ -5,11 +5,12 @@ import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Operation.Work;
+import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
+import io.actd.persistence.operation.State;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.persistence.state.kv.Range;
 import io.actd.persistence.state.kv.ReadOnlyTxn;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,13 +23,9 @@ final class QueryRunner {
     private QueryRunner() {}
 
     static CompletableFuture<ResponseBody> run(Query query, Call call) {
-        long workingBytes = query.workingBytes();
-        if (workingBytes == 0) return run(query, call, null);
+        if (!(query instanceof Query.WithWorkingMemory)) return run(query, call, null);
         var memory = new ReplyMemory(call);
-        return memory.run(query.cost(call.state()).work(), () -> {
-                    EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.reservation().tryGrowTo(workingBytes));
-                    return run(query, call, memory);
-                })
+        return memory.run(query.cost(call.state()).work(), () -> run(query, call, memory))
                 .thenCompose(Function.identity());
     }
 
@@ -38,7 +35,7 @@ final class QueryRunner {
         var permissions = call.permissions();
         Operation.Result result;
         try {
-            result = call.member().state().read(state -> query.read(state, permissions)
+            result = call.member().state().read(state -> evaluate(query, state, permissions, awaited)
                     .readIfCached());
         } catch (RequestException e) {
             record(call, false, startNanos);
@@ -57,6 +54,13 @@ final class QueryRunner {
         return ReplyMemory.isNeeded(call, response.getSerializedSize())
                 ? reserve(response, query, call)
                 : CompletableFuture.completedFuture(call.body(response));
+    }
+
+    private static Operation.Result evaluate(
+            Query query, State state, Permissions caller, @Nullable ReplyMemory memory) {
+        return memory != null && query instanceof Query.WithWorkingMemory large
+                ? large.read(state, caller, memory.reservation())
+                : query.read(state, caller);
     }
 
     private static CompletableFuture<ResponseBody> inMemory(Message response, ReplyMemory memory) {

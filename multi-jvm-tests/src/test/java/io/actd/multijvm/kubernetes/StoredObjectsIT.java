@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.KVGrpc;
@@ -80,6 +81,10 @@ class StoredObjectsIT {
 
     private static void createWidget(KubeApiServer api, String name) {
         api.kubectl("wait", "--for=condition=established", "--timeout=2m", "crd", "--all");
+        Await.until(
+                "discovery lists widgets",
+                Tools.TIMEOUT,
+                () -> api.run("kubectl", "", "get", "widgets").exitCode() == 0);
         api.create("""
                 apiVersion: example.invalid/v1
                 kind: Widget

@@ -1,5 +1,7 @@
 package io.actd.persistence.kubernetes;
 
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import java.io.IOException;
 
 /** Counts the heap that the decoding of one value takes. Nothing is ever refunded, so it also bounds the time. */
@@ -9,14 +11,20 @@ final class DecodingBudget {
 
     private static final int MAX_DEPTH = 100;
 
+    /** Only whole steps are reserved, so an ordinary object never waits for memory. The number of threads bounds the remainders. */
+    private static final int STEP_BYTES = 256 << 10;
+
     /** The value is too large or too deep. */
     static final class ExceededException extends IOException {}
 
     private final long limitBytes;
+    private final MemoryBudgets.Reservation memory;
     private long usedBytes;
+    private long reservedBytes;
 
-    DecodingBudget(long limitBytes) {
+    DecodingBudget(long limitBytes, MemoryBudgets.Reservation memory) {
         this.limitBytes = limitBytes;
+        this.memory = memory;
     }
 
     void chargeNode(int depth) throws ExceededException {
@@ -37,6 +45,9 @@ final class DecodingBudget {
     private void charge(long bytes) throws ExceededException {
         usedBytes += bytes;
         if (usedBytes > limitBytes) throw new ExceededException();
+        if (usedBytes - reservedBytes < STEP_BYTES) return;
+        reservedBytes = usedBytes - usedBytes % STEP_BYTES;
+        EtcdError.TOO_MANY_REQUESTS.throwIf(!memory.tryGrowTo(reservedBytes));
     }
 
     long usedBytes() {

@@ -3,6 +3,7 @@ package io.actd.persistence.kubernetes;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 /** Decodes the values that kube-apiserver stores (docs/how-to/kubernetes-objects.md). Not thread-safe. */
 public final class KubernetesDecoder {
     /** The most heap that one value may take. It suffices for about 100 000 fields. */
-    public static final long MAX_HEAP_BYTES = 16 << 20;
+    static final long MAX_HEAP_BYTES = 16 << 20;
 
     /** kube-apiserver accepts no larger request. */
     private static final int MAX_VALUE_BYTES = 3 << 20;
@@ -27,16 +28,22 @@ public final class KubernetesDecoder {
     private static final Pattern ENCRYPTION = Pattern.compile("k8s:enc:(\\w+):(v\\d+):([^:]*):");
 
     private final DecodeOptions options;
+    private final MemoryBudgets.Reservation memory;
     private long workBytes;
 
-    /** Loads no definitions yet. */
+    /** For a process without memory budgets. */
     public KubernetesDecoder(DecodeOptions options) {
-        this.options = options;
+        this(options, MemoryBudgets.unlimited().reserve());
     }
 
-    /** Returns the most heap that decoding a value of this size takes. */
-    public static long maxHeapBytes(int valueBytes) {
-        return Math.min(MAX_HEAP_BYTES, MIN_HEAP_BYTES + (long) MAX_EXPANSION * valueBytes);
+    /**
+     * Loads no definitions yet.
+     *
+     * @param memory grows to what the largest value takes. A value that needs more than half of its budget is too large.
+     */
+    public KubernetesDecoder(DecodeOptions options, MemoryBudgets.Reservation memory) {
+        this.options = options;
+        this.memory = memory;
     }
 
     /** Returns the heap that all values so far have taken, which is also a measure of the time. */
@@ -45,15 +52,18 @@ public final class KubernetesDecoder {
     }
 
     /**
-     * Returns the YAML of a value or the reason why there is none; empty if the value is not from Kubernetes. No value makes it throw.
+     * Returns the YAML of a value or the reason why there is none; empty if the value is not from Kubernetes.
      *
      * @param modRevision becomes the {@code resourceVersion}, which is not stored; 0 for none
+     * @throws io.actd.protocol.RequestException if the reservation cannot grow now
      */
     public Optional<DecodedValue> decode(ByteString value, long modRevision) {
+        if (!mayBeObject(value)) return Optional.empty();
         if (value.startsWith(ENCRYPTED_PREFIX)) return Optional.of(encrypted(value));
         boolean protobuf = value.startsWith(PROTOBUF_PREFIX);
-        if (!protobuf && !mayBeJsonOrCborObject(value)) return Optional.empty();
-        var budget = new DecodingBudget(maxHeapBytes(value.size()));
+        long maxBytes = Math.min(MAX_HEAP_BYTES, memory.limitBytes() / 2);
+        var budget =
+                new DecodingBudget(Math.min(maxBytes, MIN_HEAP_BYTES + (long) MAX_EXPANSION * value.size()), memory);
         var decoded = DecodedValue.newBuilder().setSummary("Unknown kind");
         try {
             if (value.size() > MAX_VALUE_BYTES) throw new DecodingBudget.ExceededException();
@@ -81,8 +91,9 @@ public final class KubernetesDecoder {
         return Optional.of(decoded.build());
     }
 
-    /** The console's {@code kubernetes.js} has the same test. */
-    private static boolean mayBeJsonOrCborObject(ByteString value) {
+    /** Returns false for most values that are not from Kubernetes, without parsing them. The console's {@code kubernetes.js} has the same test. */
+    public static boolean mayBeObject(ByteString value) {
+        if (value.startsWith(PROTOBUF_PREFIX) || value.startsWith(ENCRYPTED_PREFIX)) return true;
         if (value.isEmpty() || (value.byteAt(0) != '{' && !value.startsWith(JsonReader.CBOR_PREFIX))) return false;
         var text = value.toString(StandardCharsets.ISO_8859_1);
         return text.contains("apiVersion") && text.contains("kind") && text.contains("metadata");

@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.kubernetes.KubernetesDecoder;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
@@ -35,16 +36,17 @@ final class KeySearch {
     private final SearchRequest request;
     private final long limit;
     private final TextMatcher text;
-    private final KubernetesDecoder decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance());
+    private final KubernetesDecoder decoder;
     private final SearchResponse.Builder response = SearchResponse.newBuilder();
     private final List<Candidate> candidates = new ArrayList<>();
     private RangeSelection values = new RangeSelection();
     private long candidateBytes;
     private long responseBytes;
 
-    KeySearch(ReadTxn txn, SearchRequest request) {
+    KeySearch(ReadTxn txn, SearchRequest request, MemoryBudgets.Reservation memory) {
         this.txn = txn;
         this.request = request;
+        this.decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance(), memory);
         this.limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), MAX_LIMIT);
         this.text = new TextMatcher(request.getText().toByteArray());
     }

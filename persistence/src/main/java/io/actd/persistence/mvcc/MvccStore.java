@@ -377,11 +377,12 @@ public final class MvccStore {
      * Returns one page of a search, without a header. Blocking I/O if the request includes values.
      *
      * @param atRevision not above {@link #revision}
+     * @param memory grows while a large Kubernetes object is decoded
      * @throws ReadCompactedException if the revision was compacted before the page was complete
      */
-    public SearchResponse.Builder search(SearchRequest request, long atRevision) {
+    public SearchResponse.Builder search(SearchRequest request, long atRevision, MemoryBudgets.Reservation memory) {
         var txn = optimisticRead(atRevision);
-        return txn.validated(new KeySearch(txn, request).run());
+        return txn.validated(new KeySearch(txn, request, memory).run());
     }
 
     /** Returns a reader for the past changes of a range. Does no I/O. */

@@ -1,5 +1,7 @@
 package io.actd.persistence.operation;
 
+import io.actd.persistence.environment.MemoryBudgets;
+
 /** An operation that only reads the applied state. */
 public interface Query extends Operation {
     /**
@@ -11,8 +13,14 @@ public interface Query extends Operation {
      */
     Result read(State state, Permissions caller);
 
-    /** Returns the heap that is reserved while {@link #read} runs, for a query that may need far more than a page of records. */
-    default long workingBytes() {
-        return 0;
+    /** A query that may need far more heap than a page of records, and learns how much only as it reads. */
+    interface WithWorkingMemory extends Query {
+        /** Like {@link Query#read}. If it throws because {@code memory} cannot grow, it runs again when there is room. */
+        Result read(State state, Permissions caller, MemoryBudgets.Reservation memory);
+
+        @Override
+        default Result read(State state, Permissions caller) {
+            return read(state, caller, MemoryBudgets.unlimited().reserve());
+        }
     }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Collections2;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
@@ -122,6 +123,20 @@ class KubernetesDecoderTest {
                   "99": 7
                   name: a
                 """, yaml(stored("future/v9", "Thing", object)));
+    }
+
+    /** kubectl has no fixed order for these (findings/kubectl-yaml-key-order-varies.sh). */
+    @Test
+    void keysWithDigitsAndLetters_haveOneOrder() {
+        for (var keys : Collections2.permutations(List.of("1a", "2", "10"))) {
+            var entries = keys.stream()
+                    .map(key -> message(2, message(1, key, 2, "x")))
+                    .toList();
+            assertTrue(
+                    yaml(stored("v1", "ConfigMap", ByteString.copyFrom(entries)))
+                            .contains("1a: x\n  \"2\": x\n  \"10\": x\n"),
+                    keys::toString);
+        }
     }
 
     @Test

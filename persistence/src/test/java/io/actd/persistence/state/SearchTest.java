@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.state.kv.Search;
 import io.actd.persistence.state.quota.Usage;
 import io.actd.persistence.testkit.Operations;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.SearchResponse;
@@ -124,6 +126,25 @@ class SearchTest {
     }
 
     @Test
+    void searchInValues_reservesMemoryOnlyForLargeObjectsAndLeavesHalf() {
+        var replies = MemoryBudgets.ofHeap(128 << 20).of(MemoryBudgets.Budget.REPLIES);
+        var memory = replies.reserve();
+        var request = search("", "needle").setValues(true).build();
+        var store = machine.state().store();
+        machine.put("text", "x".repeat(1 << 20));
+        for (int i = 0; i < 100; i++) machine.put(put("web" + i, "").setValue(StoredObjects.deployment(i, "web:1")));
+        store.search(request, store.revision(), memory);
+        assertEquals(0, replies.usedBytes());
+
+        machine.put(put("pod", "").setValue(StoredObjects.podWithEmptyContainers(200_000)));
+        replies.acquire(replies.limitBytes());
+        assertThrows(RequestException.class, () -> store.search(request, store.revision(), memory));
+        replies.release(replies.limitBytes());
+        store.search(request, store.revision(), memory);
+        assertEquals(25 * (256 << 10), replies.usedBytes(), "half of the budget, in whole steps");
+    }
+
+    @Test
     void expandingKubernetesObjects_endAPage() {
         for (int i = 0; i < 5; i++)
             machine.put(put("a" + i, "").setValue(StoredObjects.podWithEmptyContainers(200_000)));
@@ -138,9 +159,9 @@ class SearchTest {
         machine.put("a", "2");
         machine.compact(3);
         machine.removeCompacted();
-        assertThrows(
-                ReadCompactedException.class,
-                () -> machine.state().store().search(search("", "a").build(), 2));
+        assertThrows(ReadCompactedException.class, () -> machine.state()
+                .store()
+                .search(search("", "a").build(), 2, MemoryBudgets.unlimited().reserve()));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.actd.persistence.state.kv;
 
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.kubernetes.KubernetesDecoder;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
@@ -12,7 +13,7 @@ import io.actd.protocol.extension.DecodeResponse;
 import io.actd.protocol.extension.DecodedValue;
 
 /** Turns the Kubernetes objects in the request into YAML. It reads nothing from the store, so any user may call it. */
-public record Decode(DecodeRequest request) implements Query {
+public record Decode(DecodeRequest request) implements Query.WithWorkingMemory {
     private static final int MAX_VALUES = 100;
     private static final int MAX_KEY_BYTES = 64;
 
@@ -44,18 +45,9 @@ public record Decode(DecodeRequest request) implements Query {
     }
 
     @Override
-    public long workingBytes() {
-        int largest = request.getKvsList().stream()
-                .mapToInt(kv -> kv.getValue().size())
-                .max()
-                .orElse(0);
-        return MAX_WORK_BYTES + KubernetesDecoder.maxHeapBytes(largest);
-    }
-
-    @Override
-    public Result read(State state, Permissions caller) {
+    public Result read(State state, Permissions caller, MemoryBudgets.Reservation memory) {
         var response = DecodeResponse.newBuilder().setHeader(state.header());
-        var decoder = new KubernetesDecoder(request.getOptions());
+        var decoder = new KubernetesDecoder(request.getOptions(), memory);
         for (var kv : request.getKvsList()) {
             if (decoder.workBytes() >= MAX_WORK_BYTES) break;
             response.addValues(

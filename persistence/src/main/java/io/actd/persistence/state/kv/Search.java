@@ -1,6 +1,6 @@
 package io.actd.persistence.state.kv;
 
-import io.actd.persistence.kubernetes.KubernetesDecoder;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.Query;
@@ -11,7 +11,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.extension.SearchRequest;
 
 /** Returns one page of the keys under a prefix that contain a text. */
-public record Search(SearchRequest request) implements Query {
+public record Search(SearchRequest request) implements Query.WithWorkingMemory {
     private static final int MAX_TEXT_BYTES = 1024;
 
     @Override
@@ -40,13 +40,9 @@ public record Search(SearchRequest request) implements Query {
     }
 
     @Override
-    public long workingBytes() {
-        return request.getValues() ? KubernetesDecoder.MAX_HEAP_BYTES : 0;
-    }
-
-    @Override
-    public Result read(State state, Permissions caller) {
+    public Result read(State state, Permissions caller, MemoryBudgets.Reservation memory) {
         var header = state.header();
-        return Result.of(state.store().search(request, header.getRevision()).setHeader(header));
+        return Result.of(
+                state.store().search(request, header.getRevision(), memory).setHeader(header));
     }
 }
