@@ -2,7 +2,6 @@ package io.actd.cli.actdctl;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.kubernetes.KubernetesDecoder;
 import io.actd.protocol.extension.DecodeOptions;
@@ -73,7 +72,7 @@ final class KubernetesOutput {
             old.forEach(line -> command.println("-" + line));
             now.forEach(line -> command.println("+" + line));
         } else {
-            var patch = DiffUtils.diff(old, now, new MyersDiffWithLinearSpace<String>());
+            var patch = DiffUtils.diff(old, now);
             var withFileNames = UnifiedDiffUtils.generateUnifiedDiff("", "", old, patch, CONTEXT_LINES);
             withFileNames.stream().skip(2).forEach(command::println);
         }
@@ -94,7 +93,7 @@ final class KubernetesOutput {
     }
 
     private Optional<String> text(ByteString value, long modRevision) {
-        if (!isEnabled(true)) return Optional.empty();
+        if (!isEnabled(true) || !KubernetesDecoder.mayBeObject(value)) return Optional.empty();
         var options = DecodeOptions.newBuilder()
                 .setShowSecrets(showSecrets)
                 .setShowManagedFields(showManagedFields)
