@@ -4,6 +4,7 @@ import { read } from './api.js';
 import { asText, intersect, keyRange } from './bytes.js';
 import { Badge, KeyLink, LIVE, Paged, Table } from './components.js';
 import { count, size } from './format.js';
+import { identify } from './kubernetes.js';
 import { CHECKS } from './services.js';
 import { describe } from './values.js';
 
@@ -22,10 +23,10 @@ async function readPage(ranges, from = '\0') {
   return { items: keys.slice(0, PAGE_SIZE).map(key => byKey.get(key)), next: keys[PAGE_SIZE] };
 }
 
-/** Returns { label } or { text }. Kubernetes objects and the definitions of checks may hold secrets. */
-function preview({ key, value }) {
+/** Returns { label, name } or { text }. Kubernetes objects and the definitions of checks may hold secrets. */
+async function preview({ key, value }) {
   const { format, kubernetes } = describe(value);
-  if (kubernetes) return { label: kubernetes.slice(0, PREVIEW_LENGTH) };
+  if (kubernetes) return identify(value).then(({ kind = format, name }) => ({ label: kind, name }));
   if (key.startsWith(CHECKS)) return { label: 'Health check' };
   return format === 'JSON' || format === 'Text' ? { text: asText(value).slice(0, PREVIEW_LENGTH) } : { label: format };
 }
@@ -33,7 +34,7 @@ function preview({ key, value }) {
 async function summarize(key) {
   try {
     const [kv] = (await read(keyRange(key))).kvs;
-    return kv ? { ...preview(kv), size: size(kv.value.length) } : { label: 'Deleted' };
+    return kv ? { ...(await preview(kv)), size: size(kv.value.length) } : { label: 'Deleted' };
   } catch (error) {
     return { label: error.message, tone: 'bad' };
   }
@@ -64,7 +65,7 @@ function Row({ kv, folder }) {
   }, [wanted, summary]);
   return html`<tr ref=${row}>
     <td><${KeyLink} name=${kv.key} folder=${folder} /></td>
-    <td>${summary.label ? html`<div class="preview" title=${summary.label}><${Badge} tone=${summary.tone}>${summary.label}<//></div>`
+    <td>${summary.label ? html`<div class="preview muted" title=${summary.name || summary.label}><${Badge} tone=${summary.tone}>${summary.label}<//> ${summary.name}</div>`
       : html`<div class="preview mono muted">${summary.text}</div>`}</td>
     <td class="number">${summary.size ?? '…'}</td>
     <td class="number">${count(kv.version)}</td>

@@ -27,7 +27,7 @@ function decode(bytes, revision, options, signal) {
 async function sendWaiting() {
   while (waiting.length) {
     const [{ options, signal }] = waiting;
-    if (signal.aborted) {
+    if (signal?.aborted) {
       waiting.shift().reject(signal.reason);
       continue;
     }
@@ -43,6 +43,16 @@ async function sendWaiting() {
   }
 }
 
+/** Returns { kind, name } for a value that mayBeKubernetes. Both are undefined if it is no object after all. */
+export async function identify(bytes) {
+  const { summary } = await decode(bytes, undefined, {}).catch(error => undecoded(bytes, error));
+  const [, kind = summary, name] = summary?.match(/^\S*v\d\S* (\S+) ?(.*)/) ?? [];
+  return { kind, name };
+}
+
+/** Stands in for a DecodedValue if the call has failed. */
+const undecoded = (bytes, error) => ({ summary: 'Not decoded', problem: error.message, failed: true, secret: mayBeSecret(bytes) });
+
 /**
  * Decodes one value with its mod revision, or the two of a diff. Returns { query, stale, toggles }.
  * The query's data has a DecodedValue for each value, with its `bytes` and whether those must stay `hidden`.
@@ -54,13 +64,15 @@ export function useDecoded(values, revision) {
   const [managedFields, setManagedFields] = useState(false);
   const secrets = revealed === inputs;
   const options = { show_secrets: secrets, show_managed_fields: managedFields, fingerprint_key: values.length > 1 ? FINGERPRINT_KEY : undefined };
-  const query = useQuery(signal => Promise.all(values.map(async bytes => {
-    const decoded = await decode(bytes, revision, options, signal);
-    return { ...decoded, bytes, hidden: decoded.secret && !secrets };
-  })), [inputs, revision, secrets, managedFields]);
+  const query = useQuery(async signal => {
+    const decoded = await Promise.all(values.map(bytes => decode(bytes, revision, options, signal)))
+      .catch(error => values.map(bytes => undecoded(bytes, error)));
+    return decoded.map((value, i) => ({ ...value, bytes: values[i], hidden: value.secret && !secrets }));
+  }, [inputs, revision, secrets, managedFields]);
   const toggle = (label, checked, set) =>
     html`<label class="inline"><input type="checkbox" checked=${checked} onChange=${() => set(!checked)} />${label}</label>`;
   const toggles = html`
+    ${query.data?.[0].failed && html`<button type="button" onClick=${query.retry}>Try again</button>`}
     ${query.data?.some(({ secret }) => secret) && toggle('Show Secret', secrets, on => reveal(on ? inputs : null))}
     ${query.data?.some(({ yaml }) => yaml) && toggle('Managed fields', managedFields, setManagedFields)}`;
   return { query, toggles, stale: query.data?.some(({ bytes }, i) => bytes !== values[i]) };

@@ -43,9 +43,9 @@ function hexDump(bytes) {
     .join('\n');
 }
 
-/** Returns { format, kubernetes }: JSON, Text or Binary, and for a Kubernetes object a label to show instead of its bytes. */
+/** Returns { format, kubernetes }: JSON, Text or Binary, and whether the value must be decoded before it is shown. */
 export function describe(bytes) {
-  return { format: parseJson(bytes) ? 'JSON' : asText(bytes) === null ? 'Binary' : 'Text', kubernetes: mayBeKubernetes(bytes) ? 'Kubernetes object' : null };
+  return { format: parseJson(bytes) ? 'JSON' : asText(bytes) === null ? 'Binary' : 'Text', kubernetes: mayBeKubernetes(bytes) };
 }
 
 /** The value as text in a format of describe(), cut off if it is long. */
@@ -99,7 +99,7 @@ function KubernetesDiff({ before, after }) {
   const { query, stale, toggles } = useDecoded([before, after]);
   const diff = useMemo(() => query.data && diffOf(query.data), [query.data]);
   return html`<${Loaded} query=${{ ...query, data: stale ? undefined : query.data }}>${([old, now]) => html`
-    <div class="object"><span class="grow">${now.summary ?? old.summary} ${now.problem ?? old.problem}</span>${toggles}</div>
+    <div class="object"><span class="grow">${[now.summary ?? old.summary, now.problem ?? old.problem].filter(Boolean).join(' · ')}</span>${toggles}</div>
     ${diff ?? remark('The values differ only in parts that are not shown, such as the managed fields.')}`}<//>`;
 }
 
@@ -109,21 +109,22 @@ function diffOf(values) {
   if (old === now) return null;
   const parts = diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS }) ?? [{ removed: true, value: old }, { added: true, value: now }];
   const yamlLines = values[1].yaml && now.split('\n');
+  const show = values.some(({ yaml }) => yaml) ? highlightYaml : line => line;
   let end = 0;
   return html`<pre class="diff">${parts.map((part, i) => {
     const last = i === parts.length - 1;
     if (!part.removed) end += part.count;
     const path = yamlLines && !last && !part.added && !part.removed && pathOf(yamlLines, Math.max(0, end - CONTEXT_LINES));
-    return diffPart(part, i === 0, last, path);
+    return diffPart(part, i === 0, last, path, show);
   })}</pre>`;
 }
 
-function diffPart({ added, removed, value }, first, last, path) {
+function diffPart({ added, removed, value }, first, last, path, show) {
   const lines = value.split('\n').slice(0, -1);
-  const row = line => (added ? html`<ins>${line}</ins>` : removed ? html`<del>${line}</del>` : html`<div>${line}</div>`);
+  const row = line => (added ? html`<ins>${show(line)}</ins>` : removed ? html`<del>${show(line)}</del>` : html`<div>${show(line)}</div>`);
   const [head, tail] = added || removed ? [MAX_DIFF_LINES, 0] : [first ? 0 : CONTEXT_LINES, last ? 0 : CONTEXT_LINES];
   const hidden = lines.length - head - tail;
-  if (hidden <= 1) return lines.map(row);
+  if (hidden <= 2) return lines.map(row);
   const gap = html`<div class="gap">${plural(hidden, added ? 'more added line' : removed ? 'more removed line' : 'unchanged line')}${path ? `, then in ${path}` : ''}</div>`;
   return [...lines.slice(0, head).map(row), gap, ...lines.slice(head + hidden).map(row)];
 }

@@ -40,6 +40,7 @@ class ConsoleKubernetesIT extends ConsoleTestBase {
         store("k8s/changed", deployment(1, "web:2"));
         open("history?key=k8s/changed");
         browser.sees(".diff ins", "image: web:2");
+        browser.sees(".diff ins", "image: web:1");
         assertEquals(List.of(" - image: web:1"), browser.texts(".diff del"));
         browser.sees(".diff .gap", "spec.template");
         screenshots("kubernetes-diff");
@@ -55,6 +56,7 @@ class ConsoleKubernetesIT extends ConsoleTestBase {
         store("k8s/db", secret("hunter2"));
         open("history?key=k8s/db");
         browser.sees(".diff del", "password: <hidden");
+        browser.sees(".diff ins", "kind: Secret");
         assertPageLacks("hunter|aHVudGVy");
         browser.click("label", "Show Secret");
         browser.sees(".diff del", "password: aHVudGVyMQ==");
@@ -65,6 +67,38 @@ class ConsoleKubernetesIT extends ConsoleTestBase {
         browser.sees(".value", "are hidden");
         browser.click("label", "Show Secret");
         browser.sees(".value", "6b 38 73 00");
+    }
+
+    @Test
+    void folder_showsKindsAndNames() {
+        store("k8s/folder/a", deployment(1, "web:1"));
+        store("k8s/folder/b", secret("hunter"));
+        put(
+                "k8s/folder/c",
+                "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"metadata\":{\"name\":\"json\"},\"data\":{\"a\":\"hunter\"}}");
+        open("keys?prefix=k8s/folder/");
+        browser.sees(".key-list", "Deployment shop/web", "Secret shop/db", "Secret json");
+        assertPageLacks("hunter|aHVudGVy");
+    }
+
+    @Test
+    void failedDecode_showsTheBytesUnlessTheyMayBeASecret() {
+        store("k8s/failed/web", deployment(1, "web:1"));
+        store("k8s/failed/db", secret("hunter"));
+        open("keys");
+        browser.script("""
+                const send = window.realFetch = fetch;
+                window.fetch = (url, init) => url.endsWith('/decode') ? Promise.reject(new TypeError()) : send(url, init);
+                """);
+        open("keys?key=k8s/failed/db");
+        browser.sees("#detail", "Not decoded", "are hidden", "Show Secret");
+        assertPageLacks("6b 38 73 00");
+        open("keys?key=k8s/failed/web");
+        browser.sees("#detail", "Not decoded", "6b 38 73 00");
+        screenshots("kubernetes-failed");
+        browser.script("window.fetch = realFetch");
+        browser.click(".object button", "Try again");
+        browser.sees(".value", "image: web:1");
     }
 
     @Test
