@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,11 @@ import org.junit.jupiter.api.Test;
 class ConsoleKubernetesIT extends ConsoleTestBase {
     private void store(String key, ByteString value) {
         put(key, value.toString(ISO_8859_1));
+    }
+
+    @AfterEach
+    void deleteKeys() {
+        deleteFolders("k8s/");
     }
 
     @Test
