@@ -185,9 +185,9 @@ class ConsoleIT extends ConsoleTestBase {
             call("lease/grant", "{'ID':'" + lease + "','TTL':600}");
             put("locks/job/" + Long.toHexString(lease), "", lease);
         }
-        open("leases?search=locks/job");
+        open("leases");
         browser.sees("#locks tr", "locks/job", "lease 7000000000000001", " min ", " 1 Revoke");
-        browser.click("#locks button", "Revoke");
+        browser.click("#locks tr:has([href$='locks/job/7000000000000001']) button", "Revoke");
         browser.click("dialog button", "Revoke lease");
         browser.sees("#locks tr", "locks/job", "lease 7000000000000002", " 0 Revoke");
         call("lease/revoke", "{'ID':'" + 0x7000000000000002L + "'}");
