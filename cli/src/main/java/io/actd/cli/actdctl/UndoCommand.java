@@ -10,6 +10,7 @@ import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,10 +30,12 @@ import picocli.CommandLine.Option;
             "",
             "POINT is " + PointInTime.FORMS + ".",
             "The preview marks current values with - and restored values with +.",
-            "An undo is one atomic write, or several if the preview says so. A write fails if its keys have changed since the preview."
+            "An undo is one atomic write, or several if the preview says so. A write fails if its keys have changed since the preview.",
+            "Each request may take up to 60s unless --command-timeout is set."
         })
 final class UndoCommand extends ClientCommand {
     private static final int MAX_SHOWN_VALUE_BYTES = 200;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     /** One atomic write, and the counts of its preview. */
     private record Step(UndoRequest request, UndoResponse preview) {}
@@ -94,9 +97,7 @@ final class UndoCommand extends ClientCommand {
         var total = UndoResponse.newBuilder();
         var dry = range.clone().setDryRun(true).setSplit(UndoRequest.Split.IF_TOO_LARGE);
         do {
-            var part = call(
-                    ExtensionGrpc.getUndoMethod(),
-                    dry.setLimit(steps.isEmpty() ? limit : 1).build());
+            var part = undo(dry.setLimit(steps.isEmpty() ? limit : 1).build());
             add(total, part);
             if (steps.isEmpty()) total.addAllEvents(part.getEventsList());
             var write = range.clone()
@@ -118,8 +119,10 @@ final class UndoCommand extends ClientCommand {
             var step = steps.get(i);
             var position = (i + 1) + " of " + steps.size();
             try {
-                add(total, call(ExtensionGrpc.getUndoMethod(), step.request));
+                add(total, undo(step.request));
             } catch (RpcException e) {
+                if (e.code() == RpcException.DEADLINE_EXCEEDED || e.code() == RpcException.UNAVAILABLE)
+                    printError("The last write may still take effect. --dry-run shows what remains to undo.");
                 if (steps.size() == 1) throw e;
                 printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
                         + " of " + changes(preview) + " keys, and remain in effect.");
@@ -134,6 +137,11 @@ final class UndoCommand extends ClientCommand {
                 printError("Step " + position + ": " + changes(total.build()) + " of " + changes(preview) + " keys");
         }
         return total.build();
+    }
+
+    private UndoResponse undo(UndoRequest request) {
+        var timeout = flags().commandTimeout == null ? DEFAULT_TIMEOUT : flags().timeout();
+        return client().call(ExtensionGrpc.getUndoMethod(), request, timeout);
     }
 
     private static String howToContinue(long revision) {

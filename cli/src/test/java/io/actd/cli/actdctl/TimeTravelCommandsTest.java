@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code get --at}, {@code changes} and {@code undo}. */
 class TimeTravelCommandsTest {
     static final String TIME = "20[-0-9]+T[:0-9]+\\.[0-9]{3}";
+    private static final String LONG_TIMEOUT = "--command-timeout=60s";
 
     private static Actd server;
     private static ActdctlRunner tool;
@@ -120,18 +121,23 @@ class TimeTravelCommandsTest {
     @Test
     @Tag("slow")
     void undoInStepsStoppedByAQuota_isReportedAndContinued() {
-        for (int i = 0; i < 140; i++) tool.runWith("x".repeat(1_000_000), "put", "large/" + i);
+        for (int i = 0; i < 140; i++) tool.runWith("x".repeat(1_000_000), "put", "large/" + i, LONG_TIMEOUT);
         var time = betweenWrites();
-        tool.run("del", "large/", "--prefix");
-        assertEquals(0, tool.run("quota", "set", "large/", "--max-keys", "40").exitCode());
-        var stopped = tool.run("undo", "large/", "--to", time, "--yes", "--command-timeout=60s");
+        tool.run("del", "large/", "--prefix", LONG_TIMEOUT);
+        // The step that deletes these runs first. In key order, the second step would already exceed the quota.
+        for (int i = 0; i < 20; i++) tool.run("put", "large/new" + i, "v", LONG_TIMEOUT);
+        assertEquals(
+                0,
+                tool.run("quota", "set", "large/", "--max-keys", "40", LONG_TIMEOUT)
+                        .exitCode());
+        var stopped = tool.run("undo", "large/", "--to", time, "--yes");
         assertEquals(1, stopped.exitCode());
         for (var text :
-                List.of("It takes 9 steps", "Step 2 of 9: 32 of 140 keys", "Stopped at step 3 of 9", "quota exceeded"))
+                List.of("It takes 9 steps", "Step 2 of 9: 48 of 160 keys", "Stopped at step 3 of 9", "quota exceeded"))
             assertTrue(stopped.err().contains(text), stopped.err());
 
-        tool.run("quota", "set", "large/", "--max-keys", "140");
-        var continued = tool.run("undo", "large/", "--to", time, "--yes", "--command-timeout=60s");
-        assertTrue(continued.out().endsWith("108 created, 0 updated, 0 deleted\n"), continued.toString());
+        tool.run("quota", "set", "large/", "--max-keys", "140", LONG_TIMEOUT);
+        var continued = tool.run("undo", "large/", "--to", time, "--yes");
+        assertTrue(continued.out().endsWith("112 created, 0 updated, 0 deleted\n"), continued.toString());
     }
 }
