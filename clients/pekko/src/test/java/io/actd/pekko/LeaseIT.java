@@ -11,6 +11,12 @@ import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.testkit.TcpProxy;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -79,6 +85,26 @@ class LeaseIT {
         assertFalse(first.checkLease());
         assertTrue(done(second.acquire()));
         assertFalse(done(first.acquire()));
+    }
+
+    @Test
+    void heldLease_isListedAsALockWithItsOwner(ActdCluster cluster) throws Exception {
+        acquireSoon(lease(one, "listed", "orders@host:7355"));
+        var base64 = Base64.getEncoder();
+        var filter = base64.encodeToString("lease/listed".getBytes(StandardCharsets.UTF_8));
+        var request = HttpRequest.newBuilder(URI.create(cluster.endpoints().split(",", -1)[0] + "/v3/actd/leases"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"filter\":\"" + filter + "\"}"))
+                .build();
+        var owner = base64.encodeToString("orders@host:7355".getBytes(StandardCharsets.UTF_8));
+        var http = HttpClient.newHttpClient();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        var page = "";
+        while (!page.contains("key_count")) { // this member may lag
+            assertTrue(System.nanoTime() < deadline, page);
+            page = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        }
+        assertTrue(page.contains("PEKKO_LEASE") && page.contains('"' + owner + '"'), page);
     }
 
     @Test

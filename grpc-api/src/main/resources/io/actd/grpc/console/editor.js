@@ -4,8 +4,9 @@ import { read, write } from './api.js';
 import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './bytes.js';
 import { ValueField, useDraft } from './code.js';
 import { Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
-import { count, hexId, size } from './format.js';
+import { count, size } from './format.js';
 import { mayBeSecret, useDecoded } from './kubernetes.js';
+import { LeaseLink } from './leases.js';
 import { UndoHint } from './undo.js';
 import { Diff, KubernetesValue, Value, describe } from './values.js';
 
@@ -52,7 +53,7 @@ function Viewer({ kv }) {
       <div><dt>Version</dt><dd>${count(kv.version)}</dd></div>
       <div><dt>Create revision</dt><dd>${count(kv.create_revision)}</dd></div>
       <div><dt>Mod revision</dt><dd>${count(kv.mod_revision)}</dd></div>
-      ${kv.lease && html`<div><dt>Lease</dt><dd><a class="mono" href=${link('leases')}>${hexId(kv.lease)}</a></dd></div>`}
+      ${kv.lease && html`<div><dt>Lease</dt><dd><${LeaseLink} id=${kv.lease} /></dd></div>`}
       <div class="segments">${views.map(name => html`
         <button aria-pressed=${String(name === view)} onClick=${() => choose(name)}>${name === 'Binary' ? 'Hex' : name}</button>`)}</div>
     </dl>

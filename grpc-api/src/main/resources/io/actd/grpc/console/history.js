@@ -8,6 +8,7 @@ import { UndoDialog, UndoReport, changedKeys } from './undo.js';
 import { Diff } from './values.js';
 
 const PAGE_SIZE = 30;
+const KEYS_PAGE_SIZE = 10;
 const TONES = { Created: 'good', Updated: 'accent', Deleted: 'bad' };
 
 const keyScope = key => ({ name: showKey(key), range: keyRange(key) });
@@ -56,16 +57,17 @@ function Timeline({ scope, from, to }) {
     to_revision: await revisionAt(to),
   }), []);
   const request = { ...rangeFields(scope.range), ...bounds.data, newest_first: true, by_revision: true, limit: PAGE_SIZE, serializable: true };
+  // The list never changes in place, where another entry's button would move under the pointer. After an undo it is removed and loaded anew.
   return html`
     ${!undo && html`<${UndoReport} onContinue=${setUndo} />`}
-    <${Loaded} query=${bounds}>${() => html`<${Paged} path="actd/changes" field="changes" request=${request}>${(changes, { compact_revision, next }) => html`
+    <${Loaded} key=${state.generation} query=${bounds}>${() => html`<${Paged} path="actd/changes" field="changes" request=${request}>${(changes, { compact_revision, next }) => html`
       ${changes.length
         ? html`<ol class="timeline">${changes.map(change => html`
           <${Revision} key="${change.event.kv.mod_revision} ${change.event.kv.key}" change=${change} scope=${scope} onUndo=${setUndo} />`)}</ol>`
         : html`<${Card}><${Empty} title="No changes">Nothing was put or deleted here in this period.<//><//>`}
       ${compact_revision > 0 && !next && html`<p class="pager muted">The history before revision ${count(compact_revision)} is compacted.</p>`}`}
     <//>`}<//>
-    ${undo && html`<${UndoDialog} undo=${undo} onClose=${() => setUndo(null)} />`}`;
+    ${undo && html`<${UndoDialog} key="undo" undo=${undo} onClose=${() => setUndo(null)} />`}`;
 }
 
 /** One entry of the timeline. The changes of a revision that has several are loaded only on request. */
@@ -73,7 +75,7 @@ function Revision({ change: { event, unix_millis, summary = {} }, scope, onUndo 
   const [open, setOpen] = useState(false);
   const revision = event.kv.mod_revision;
   const before = String(BigInt(revision) - 1n);
-  const undoButton = (label, target) => html`<button onClick=${() => onUndo({ ...target, revision: before })}>${label}</button>`;
+  const undoButton = (label, target) => html`<button onClick=${() => onUndo({ ...target, revision: before, unixMillis: unix_millis })}>${label}</button>`;
   const undoAll = scope.range.end && undoButton('Undo all since', scope);
   const when = html`<time>${unix_millis ? time(unix_millis) : 'Time unknown'}</time>`;
   if (changedKeys(summary) <= 1) return html`<li class="card"><${Change} event=${event} when=${when} undoButton=${undoButton}>${undoAll}<//></li>`;
@@ -81,7 +83,7 @@ function Revision({ change: { event, unix_millis, summary = {} }, scope, onUndo 
   const prefix = fromBase64(summary.prefix);
   const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   const narrower = scope.range.end && folder.length > prefixOf(scope.range).length ? prefixScope(folder) : null;
-  const request = { ...rangeFields((narrower ?? scope).range), after_revision: before, to_revision: revision, limit: PAGE_SIZE, serializable: true };
+  const request = { ...rangeFields((narrower ?? scope).range), after_revision: before, to_revision: revision, limit: KEYS_PAGE_SIZE, serializable: true };
   return html`<li class="card">
     <header>
       ${when}

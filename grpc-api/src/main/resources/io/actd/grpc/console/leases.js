@@ -70,6 +70,8 @@ function Lists({ search }) {
     <//>`}`;
 }
 
+export const LeaseLink = ({ id }) => html`<a class="mono" href=${link('leases', { search: `0x${hexId(BigInt.asUintN(64, BigInt(id)))}` })}>${hexId(id)}</a>`;
+
 /** A Pekko lease is a single key, without a queue. */
 const lockLink = ({ kind, name }) => (kind === 'PEKKO_LEASE' ? link('keys', { key: fromBase64(name) }) : link('leases', { lock: fromBase64(name) }));
 
@@ -90,10 +92,10 @@ const Queue = ({ name }) => html`<${Card} id="queue" title="Holder and waiters o
   <${Paged} load=${token => readQueue(name, token)} refresh=${LIVE}>${(kvs, { position }) => kvs.length
     ? html`<${Table} columns=${['Position', 'Key', 'Value', 'Lease', '#Since revision']}>
       ${kvs.map((kv, i) => html`<tr key=${kv.key}>
-        <td>${position + i ? count(position + i) : html`<${Badge} tone="good">Holder<//>`}</td>
+        <td>${position + i ? `Waiter ${count(position + i)}` : html`<${Badge} tone="good">Holder<//>`}</td>
         <td><${KeyLink} name=${kv.key} /></td>
         <td class="mono">${showKey(kv.value.slice(0, SHOWN_VALUE_BYTES))}</td>
-        <td class="mono nowrap">${kv.lease && html`<a href=${link('leases', { search: `0x${hexId(BigInt.asUintN(64, BigInt(kv.lease)))}` })}>${hexId(kv.lease)}</a>`}</td>
+        <td class="mono nowrap">${kv.lease && html`<${LeaseLink} id=${kv.lease} />`}</td>
         <td class="number">${count(kv.create_revision)}</td>
       </tr>`)}
     <//>`

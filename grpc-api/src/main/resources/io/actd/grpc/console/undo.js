@@ -1,9 +1,9 @@
 // Restores a range to a revision: in one atomic write, or else in steps, each of which has its own preview.
-import { html, useEffect, useMemo, useState } from './lib/preact.js';
+import { html, useLayoutEffect, useMemo, useState } from './lib/preact.js';
 import { call, decodeKv, state, update } from './api.js';
 import { rangeFields, showKey } from './bytes.js';
 import { Badge, Bar, Dialog, Loaded, useQuery } from './components.js';
-import { count, plural } from './format.js';
+import { count, plural, time } from './format.js';
 import { Diff } from './values.js';
 
 const PREVIEW_KEYS = 20;
@@ -30,11 +30,11 @@ function saveReport(report) {
 
 export function UndoReport({ onContinue }) {
   const report = savedReport();
-  return report && html`<p id="undo-report" class="notice warn">
-    ${report.text}
+  return report && html`<div id="undo-report" class="notice warn actions" role="status">
+    <span class="grow">${report.text}</span>
     ${report.undo && html`<button onClick=${() => onContinue(report.undo)}>Continue</button>`}
     <button onClick=${() => saveReport(null)}>Dismiss</button>
-  </p>`;
+  </div>`;
 }
 
 /** Returns the steps that change something, each with its counts and its `request`, and the first events. */
@@ -71,7 +71,7 @@ async function applySteps(undo, steps, signal, onProgress) {
       results.push(await call('actd/undo', request));
     } catch (error) {
       if (steps.length === 1) throw error;
-      const failure = `${text} Step ${results.length + 1} of ${steps.length} failed: ${error.message.replace(/, so nothing was undone|\.$/g, '')}.`;
+      const failure = `${text} Step ${results.length + 1} of ${steps.length} failed: ${error.message.replace(/^(actd|etcdserver): |, so nothing was undone|\.$/g, '')}.`;
       const compacted = error.message.endsWith('has been compacted');
       return saveReport(compacted ? { text: `${failure} Only a backup can restore the other keys.` } : { text: failure, undo });
     }
@@ -81,23 +81,34 @@ async function applySteps(undo, steps, signal, onProgress) {
   else if (JSON.stringify(savedReport()?.undo) === JSON.stringify(undo)) saveReport(null);
 }
 
-/** `undo` is { name, range, revision }. Closing the dialog stops the undo after the current step. */
+/** `undo` is { name, range, revision, unixMillis }, with the time of the next revision. Closing the dialog stops the undo after the current step. */
 export function UndoDialog({ undo, onClose }) {
+  const [attempt, setAttempt] = useState(0);
+  return html`<${UndoAttempt} key=${attempt} undo=${undo} onClose=${onClose} onRetry=${() => setAttempt(attempt + 1)} />`;
+}
+
+function UndoAttempt({ undo, onClose, onRetry }) {
+  const [failed, setFailed] = useState(false);
   const [found, setFound] = useState(0);
   const [done, setDone] = useState(null);
   const aborter = useMemo(() => new AbortController(), []);
-  useEffect(() => () => aborter.abort(), []);
+  useLayoutEffect(() => () => aborter.abort(), []);
   // The preview is never refreshed: the undo must fail if the keys are no longer as the user saw them.
   const planned = useMemo(() => planUndo(undo, aborter.signal, setFound), []);
   const preview = useQuery(() => planned, []);
   const { steps = [], events, skipped } = preview.data ?? {};
   const total = changedKeys(...steps);
   const [created, updated, deleted] = ['created', 'updated', 'deleted'].map(field => count(sum(steps, field)));
-  const apply = () => applySteps(undo, steps, aborter.signal, setDone).finally(() => update({ generation: state.generation + 1 }));
+  const apply = () => applySteps(undo, steps, aborter.signal, setDone).catch(error => {
+    setFailed(true);
+    throw error;
+  }).finally(() => update({ generation: state.generation + 1 }));
   return html`<${Dialog} title="Restore ${undo.name} to revision ${count(undo.revision)}?" action="Change ${plural(total, 'key')}" danger
-      disabled=${!total} onConfirm=${apply} onClose=${onClose}>
+      disabled=${!total || failed} onConfirm=${apply} onClose=${onClose}>
+    <p>This undoes <b>revision ${count(Number(undo.revision) + 1)}${undo.unixMillis && ` of ${time(undo.unixMillis)}`}</b> and all later changes to ${undo.range.end ? 'these keys' : 'this key'}.</p>
     ${!preview.data && !preview.error && found > 0 && html`<p class="muted" role="status">Found ${plural(found, 'key')} so far…</p>`}
-    <${Loaded} query=${{ ...preview, retry: null }}>${() => done !== null && steps.length > 1 ? html`
+    <${Loaded} query=${{ ...preview, retry: onRetry }}>${() => failed ? html`
+      <p><button type="button" onClick=${onRetry}>Preview again</button></p>` : done !== null && steps.length > 1 ? html`
       <p role="status"><${Bar} value=${done} max=${steps.length} /> Step ${done + 1} of ${steps.length}</p>
       <p class="muted">Cancel stops after this step.</p>` : html`
       <p>${!total ? 'There is nothing to change.'
