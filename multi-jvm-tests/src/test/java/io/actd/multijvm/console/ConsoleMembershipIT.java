@@ -49,7 +49,12 @@ class ConsoleMembershipIT {
             browser.sees(".finding", "m3 is unreachable", "actdctl cluster resume");
 
             browser.click("nav a", "Clients");
-            browser.sees("#busiest", "clients of m4", "address:");
+            browser.sees("#busiest", "clients of m4");
+            // A client is listed only for some seconds after its last request.
+            Await.until("the browser is listed", Browser.TIMEOUT, () -> {
+                post(browser, "usage", "{}");
+                return browser.texts("#busiest").toString().contains("address:");
+            });
             browser.sees("#slowest tbody tr", "address:");
             browser.click("#client-members button", "m1");
             browser.sees("#busiest", "clients of m1");
