@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionRecorder {
     /** Why a leader hands over. */
     public enum Transfer {
-        REQUESTED("a client requested it"),
-        SHUTDOWN("it was shutting down"),
-        MANAGED("managed membership chose another leader"),
-        STALLED_DISK("its disk had stalled"),
-        CORRUPT_STORE("its store was corrupt");
+        REQUESTED("a client requested it", false),
+        SHUTDOWN("it was shutting down", false),
+        MANAGED("managed membership chose another leader", false),
+        STALLED_DISK("its disk had stalled", true),
+        CORRUPT_STORE("its store was corrupt", true),
+        LOST_QUORUM("it had lost its quorum", true);
 
         private final String reason;
+        private final boolean failure;
 
-        Transfer(String reason) {
+        Transfer(String reason, boolean failure) {
             this.reason = reason;
+            this.failure = failure;
         }
     }
 
@@ -68,8 +71,9 @@ public final class ElectionRecorder {
         } else if (!now.hasLeader()
                 && now.term() == led.term()
                 && state.membership().isVoter(led.leader())) {
+            onTransfer(Transfer.LOST_QUORUM); // a leader that steps down tells a follower to campaign
             var event = led.isLeader()
-                    ? event(Kind.LEADER_LOSS, name(led.leader()) + " stepped down", "it had lost its quorum")
+                    ? event(Kind.LEADER_LOSS, name(led.leader()) + " stepped down", Transfer.LOST_QUORUM.reason)
                             .setPrecedence(1)
                     : event(Kind.LEADER_LOSS, name(history.memberId()) + " lost its leader", timeout());
             history.addEvent(event.setId(Long.toString(now.term())).setFailure(true));
@@ -83,12 +87,13 @@ public final class ElectionRecorder {
                         "there was no leader after a start")
                 .setId(Long.toString(now.term()));
         if (now.term() == transferTerm) {
-            var cause = (led.hasLeader() ? name(led.leader()) : "the leader") + " handed over";
-            if (transfer == null) event.setCause(cause).setPrecedence(2);
+            boolean knowsFormer = led.hasLeader() && led.term() == now.term() - 1;
+            var cause = (knowsFormer ? name(led.leader()) : "the leader") + " handed over";
+            if (transfer == null || !knowsFormer) event.setCause(cause).setPrecedence(2);
             else
                 handover = event.setCause(cause + ", because " + transfer.reason)
                         .setPrecedence(3)
-                        .setFailure(transfer == Transfer.STALLED_DISK || transfer == Transfer.CORRUPT_STORE)
+                        .setFailure(transfer.failure)
                         .build();
         } else if (state.membership().isVoter(led.leader())) {
             event.setCause(led.isLeader() ? name(led.leader()) + " had lost its quorum" : timeout())

@@ -18,12 +18,15 @@ import io.actd.protocol.extension.MembershipEvent;
 import io.actd.raft.Entry;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Describes what happens to a member, for its {@link RecentHistory}. Any user may read the events, so they name no client. Thread-safe,
- * except that only the applier may report entries and installed snapshots.
+ * except that only the applier may report entries and installed snapshots. Those methods throw no exception.
  */
 public final class EventRecorder {
+    private static final Logger log = LoggerFactory.getLogger(EventRecorder.class);
     private static final String REQUESTED = "requested by a client";
     private static final int MAX_NAME_CHARS = 64;
 
@@ -83,23 +86,30 @@ public final class EventRecorder {
 
     /** Records an applied command if it has compacted the store or changed an alarm. */
     public void onCommand(Entry entry, ApplyResult result) {
-        if (result.compacted()) {
-            var cause = isInternal(CommandPayload.decode(entry.payload())) ? "automatic compaction" : REQUESTED;
-            add(
-                    entry,
-                    0,
-                    event(
-                            Kind.COMPACTION,
-                            "The history before revision " + state.store().compactedRevision() + " was discarded",
-                            cause));
-        } else if (result.op().equals("Alarm")) {
-            int before = alarms;
-            alarms = activeAlarms();
-            if (alarms != before) onAlarm(entry, alarms > before);
+        if (result.compacted()) logFailure(() -> recordCompaction(entry));
+        else if (result.op().equals("Alarm")) logFailure(() -> recordAlarm(entry));
+    }
+
+    /** An exception would stop the applier of every member, and again after each restart. */
+    private static void logFailure(Runnable recording) {
+        try {
+            recording.run();
+        } catch (RuntimeException e) {
+            log.warn("failed to record an event for the timeline", e);
         }
     }
 
-    private void onAlarm(Entry entry, boolean raised) {
+    private void recordCompaction(Entry entry) {
+        var summary = "The history before revision " + state.store().compactedRevision() + " was discarded";
+        var cause = isInternal(CommandPayload.decode(entry.payload())) ? "automatic compaction" : REQUESTED;
+        add(entry, 0, event(Kind.COMPACTION, summary, cause));
+    }
+
+    private void recordAlarm(Entry entry) {
+        int before = alarms;
+        alarms = activeAlarms();
+        if (alarms == before) return;
+        boolean raised = alarms > before;
         var request = CommandPayload.decode(entry.payload());
         var alarm = request.getAlarm();
         var summary = "Alarm " + alarm.getAlarm() + " was " + (raised ? "raised" : "cleared") + " for "
@@ -126,6 +136,10 @@ public final class EventRecorder {
 
     /** Records an applied conf change, unless managed membership has its own event for it. */
     public void onConfChange(Entry entry, List<Member> before) {
+        logFailure(() -> recordConfChange(entry, before));
+    }
+
+    private void recordConfChange(Entry entry, List<Member> before) {
         var table = state.members();
         if (before.equals(table.all()) || ConfChanges.isManaged(entry.payload().bytes())) return;
         var cause = ConfChanges.isReplacement(entry.payload().bytes()) ? "its disk was lost" : REQUESTED;
@@ -162,6 +176,10 @@ public final class EventRecorder {
 
     /** Records that the leader's snapshot has replaced the store. */
     public void onSnapshotInstalled(boolean wasCorrupt) {
+        logFailure(() -> recordInstall(wasCorrupt));
+    }
+
+    private void recordInstall(boolean wasCorrupt) {
         alarms = activeAlarms();
         var summary = name(state, history.memberId()) + " installed a snapshot of revision "
                 + state.store().revision();

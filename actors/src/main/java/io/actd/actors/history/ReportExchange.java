@@ -72,22 +72,25 @@ public final class ReportExchange {
 
     /** Asks a member, which may be this one, and adds its samples and events to the history. Completes within about three seconds. */
     public CompletionStage<Observation> observe(long id) {
-        boolean isSelf = id == member.memberId();
-        if (!isSelf && !canAsk(id)) return CompletableFuture.completedStage(Observation.NONE);
+        if (id != member.memberId() && !canAsk(id)) return CompletableFuture.completedStage(Observation.NONE);
         var result = new CompletableFuture<Observation>();
         var earlier = shared.putIfAbsent(id, result);
         if (earlier != null) return earlier;
-        positions.keySet().removeIf(this::isRemoved);
-        history.removeSamplesIf(this::isRemoved);
-        var asked = isSelf
-                ? CompletableFuture.completedFuture(
-                        new Observation(withLastMinute(id, ownReport(HistoryPosition.getDefaultInstance())), 0, 0))
-                : ask(id, ATTEMPTS);
-        asked.whenComplete((seen, failure) -> {
-            result.complete(failure == null ? seen : Observation.NONE);
+        // As a stage, so that an exception completes the result too.
+        CompletableFuture.completedStage(id).thenCompose(this::fetch).whenComplete((seen, failure) -> {
+            if (failure == null) result.complete(seen);
+            else result.completeExceptionally(failure);
             after(REUSE, () -> shared.remove(id));
         });
         return result;
+    }
+
+    private CompletionStage<Observation> fetch(long id) {
+        positions.keySet().removeIf(this::isRemoved);
+        history.removeSamplesIf(this::isRemoved);
+        if (id != member.memberId()) return ask(id, ATTEMPTS);
+        var report = withLastMinute(id, ownReport(HistoryPosition.getDefaultInstance()));
+        return CompletableFuture.completedStage(new Observation(report, 0, 0));
     }
 
     private boolean isRemoved(long id) {

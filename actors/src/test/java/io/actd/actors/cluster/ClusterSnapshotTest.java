@@ -142,6 +142,7 @@ class ClusterSnapshotTest {
             heal(cluster);
             assertEquals("v1299", follower.valueOf("k99"));
             assertTrue(failures.get() > 3);
+            follower.awaitEvent("installed a snapshot");
             for (var member : cluster.all()) assertTrue(member.isUp(), member::toString);
             assertOneStore(follower);
         }

@@ -70,6 +70,9 @@ class MembershipChangeTest {
             assertEquals(
                     ExitReason.REMOVED, awaitResult(joined.api().whenExited().toCompletableFuture()));
             joined.awaitExit();
+            follower.awaitEvent("was added as a learner: requested by a client");
+            follower.awaitEvent("became a voter");
+            follower.awaitEvent("was removed: requested by a client");
             assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Remove(4)));
             assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(add(4, true))); // spec H-7
             joined.start();

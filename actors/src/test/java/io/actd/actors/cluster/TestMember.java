@@ -56,6 +56,7 @@ import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -301,6 +302,16 @@ final class TestMember {
 
     CompletableFuture<Outcome> change(MemberChange change) {
         return ask(callback -> api().changeMembers(change, callback));
+    }
+
+    /** Whether the timeline has an event whose {@code summary: cause} contains the text. */
+    boolean hasEvent(String text) {
+        return api().events().history().timeline(ManagedMembership.getDefaultInstance()).stream()
+                .anyMatch(event -> (event.getSummary() + ": " + event.getCause()).contains(text));
+    }
+
+    void awaitEvent(String text) {
+        TestCluster.await(text, () -> hasEvent(text));
     }
 
     CompletableFuture<Outcome> transferTo(long to) {

@@ -39,7 +39,7 @@ export function health(status, findings) {
   const margin = spare > 0 ? `${plural(spare, noun)} may still fail` : `no ${noun} may fail`;
   const absent = status.members.filter(({ member, reachable }) => member.isLearner && !reachable).length;
   const others = absent ? ` ${plural(absent, status.managed ? 'replica' : 'learner')} ${absent === 1 ? 'is' : 'are'} unreachable.` : '';
-  return { tone, sentence: `${word}: ${memberName(status, status.leader)} leads, ${reachable}, and ${margin}.${others}` };
+  return { tone: findings?.some(({ critical }) => critical) ? 'bad' : tone, sentence: `${word}: ${memberName(status, status.leader)} leads, ${reachable}, and ${margin}.${others}` };
 }
 
 /** Kept between visits to the page, so that each sample is fetched once. */
@@ -67,19 +67,20 @@ export function Overview() {
   return html`
     <${PageHeader} title="Overview"><span class="muted">Cluster <span class="mono">${hexId(status.header.cluster_id)}</span></span><//>
     <p id="health" class="card health ${tone}" role="status"><${Icon} name=${tone} />${sentence}</p>
-    ${findings?.map(finding => html`<${Finding} ...${finding} />`)}
+    ${findings && html`<div class="columns findings">${findings.map(finding => html`<${Finding} ...${finding} members=${members} />`)}</div>`}
     ${status.managed?.settings.paused && html`
       <p id="paused" class="notice warn"><b>Paused</b> Failed voters are not replaced until you run <span class="mono">actdctl cluster resume</span>.</p>`}
     <${Members} status=${status} />
     ${status.managed && html`<${Settings} ...${status.managed.settings} />`}
     <${Loaded} query=${query}>${({ samples, events, unix_millis }) => html`
-      <${Charts} members=${members} samples=${samples} now=${unix_millis / 1000} />
+      <${Charts} members=${members} samples=${samples} events=${events} now=${unix_millis / 1000} />
       <${Timeline} events=${events} />`}<//>`;
 }
 
-const Finding = ({ check, critical, summary, evidence, advice, commands }) => html`<section class="card finding ${critical ? 'bad' : 'warn'}">
+const Finding = ({ check, critical, summary, evidence, advice, commands, members }) => html`<section class="card finding ${critical ? 'bad' : 'warn'}">
   <p><${Badge}>${critical ? 'Critical' : 'Warning'}<//> <b>${summary}</b></p>
-  <p>${evidence} ${check === 'client-flood' && isRoot() && html`<a href=${link('clients')}>Show the clients</a>`}</p>
+  <p>${evidence} ${check === 'client-flood' && isRoot() && html`
+    <a href=${link('clients', { member: members.find(({ name }) => summary.endsWith(` ${name}`))?.id })}>Show the clients</a>`}</p>
   <p class="muted">${advice}</p>
   ${commands?.map(command => html`<code class="mono">${command}</code>`)}
 </section>`;

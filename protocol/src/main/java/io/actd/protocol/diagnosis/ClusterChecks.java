@@ -84,9 +84,13 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .setEvidence("Alarm " + type + " is active for " + String.join(", ", names) + "."));
     }
 
+    /** The IDs are terms. A leader that steps down hands over, so its successor sees no failure. */
     private void elections() {
+        var afterLoss = cluster.recent(ClusterEvent.Kind.LEADER_LOSS, ELECTION_PERIOD)
+                .map(loss -> Long.toString(Long.parseLong(loss.getId()) + 1))
+                .toList();
         long count = cluster.recent(ClusterEvent.Kind.ELECTION, ELECTION_PERIOD)
-                .filter(ClusterEvent::getFailure)
+                .filter(election -> election.getFailure() || afterLoss.contains(election.getId()))
                 .count();
         if (count < FREQUENT_ELECTIONS) return;
         found.add("frequent-elections", "The leader changes often")

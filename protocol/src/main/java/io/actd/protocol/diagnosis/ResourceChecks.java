@@ -12,6 +12,7 @@ import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.protocol.peer.PeerProto.Resources;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 
 /** The checks of one member's disk, space, certificates and clients. */
 record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
@@ -153,12 +154,17 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                     .addCommands("rm -r DATA_DIR/fixtures");
         else
             finding.setAdvice("Renew it, and replace the file and any key. The member loads them without a restart.")
-                    .addCommands("cp NEW_FILE FILE");
+                    .addCommands("cp RENEWED_FILE "
+                            + certificate
+                                    .getFlag()
+                                    .replace("--", "")
+                                    .replace('-', '_')
+                                    .toUpperCase(Locale.ROOT));
     }
 
-    /** A busy client is a problem only if the member cannot keep up with it. During an alarm, any writer is rejected. */
+    /** A busy client is a problem only if the member cannot keep up with it. During an alarm or without a leader, any writer fails. */
     private void clients(ClientActivityResponse activity) {
-        if (activity.getClientsCount() == 0) return;
+        if (activity.getClientsCount() == 0 || cluster.status().getLeader() == 0) return;
         var busiest = activity.getClients(0);
         long waiting = Math.round(busiest.getQueueSeconds() / activity.getSeconds());
         boolean rejected =

@@ -145,7 +145,9 @@ class DiagnosisTest {
         expect("client-flood");
         assertTrue(findings(true).toString().contains("mallory"));
         assertFalse(findings(false).toString().contains("mallory"));
-        status.addAlarmsBuilder().setAlarm(AlarmType.NOSPACE);
+        status.setLeader(0);
+        expect("no-leader");
+        status.setLeader(1).addAlarmsBuilder().setAlarm(AlarmType.NOSPACE);
         expect("alarm");
     }
 
@@ -155,6 +157,21 @@ class DiagnosisTest {
         events.addAll(Collections.nCopies(3, election.build()));
         expect();
         events.addAll(Collections.nCopies(3, election.setFailure(true).build()));
+        expect("frequent-elections");
+    }
+
+    @Test
+    void handovers_countIfTheLeaderHadSteppedDown() {
+        for (int term = 2; term <= 4; term++) {
+            expect();
+            var event = ClusterEvent.newBuilder();
+            events.add(event.setKind(ClusterEvent.Kind.LEADER_LOSS)
+                    .setId("" + term)
+                    .build());
+            events.add(event.setKind(ClusterEvent.Kind.ELECTION)
+                    .setId("" + (term + 1))
+                    .build());
+        }
         expect("frequent-elections");
     }
 
