@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.request.Caller;
+import io.actd.actors.scheduler.Flow;
+import io.actd.actors.scheduler.Requester;
+import io.actd.persistence.operation.Operation;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -28,6 +32,7 @@ import io.actd.protocol.auth.Permission;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.extension.LeaseListRequest;
@@ -41,6 +46,7 @@ import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +148,23 @@ class ExtensionAccessTest {
                 clients.stream()
                         .filter(load -> load.getClient().equals("user:ann"))
                         .count());
+    }
+
+    @Test
+    void diagnose_isServedToAnyUserInItsTurn() throws Exception {
+        var scheduler = server.processor().scheduler();
+        var other = Requester.of(
+                new Flow(Operation.Priority.STATUS, server.processor().client(Caller.MEMBER), this));
+        var finished = new CompletableFuture<Boolean>();
+        var earlier = scheduler.submit(other, Operation.Work.REPORT, finished::join);
+        var response = ExtensionGrpc.newFutureStub(ann).diagnose(DiagnoseRequest.getDefaultInstance());
+        try {
+            TestServer.await("it waits", () -> scheduler.waiting(Operation.Priority.STATUS) == 1);
+        } finally {
+            finished.complete(true);
+        }
+        earlier.get();
+        assertEquals(TestServer.MEMBER_ID, response.get().getHeader().getMemberId());
     }
 
     @Test

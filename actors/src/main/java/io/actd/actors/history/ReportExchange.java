@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Asks members for what is new in their {@link RecentHistory}, and answers their requests. It sends nothing unless a client asks. Callers
+ * Asks members for what is new in their {@link RecentHistory}, and answers their requests. Callers
  * share one request to each peer, and its result for half a second. Thread-safe.
  */
 public final class ReportExchange {
@@ -68,6 +68,13 @@ public final class ReportExchange {
         for (var each : member.state().members().all())
             all = all.thenCombine(observe(each.getID()), (map, seen) -> map.put(each.getID(), seen));
         return all.thenApply(ImmutableMap.Builder::buildOrThrow);
+    }
+
+    /** Starts to add what is new on the peers to the history. */
+    public void fetchFromPeers() {
+        for (var each : member.state().members().all()) {
+            if (each.getID() != member.memberId()) observe(each.getID());
+        }
     }
 
     /** Asks a member, which may be this one, and adds its samples and events to the history. Completes within about three seconds. */

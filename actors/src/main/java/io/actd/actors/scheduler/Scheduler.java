@@ -36,6 +36,7 @@ public final class Scheduler {
                 system.settings().config(),
                 system.executionContext(),
                 clock);
+        pools.put(Operation.Work.REPORT, new FairPool(1, system.dispatchers().lookup(clientDispatcher()), clock));
         pools.put(Operation.Work.READ, new FairPool(2 * cpus, records, clock));
         pools.put(Operation.Work.CHUNK, new FairPool(cpus, lists, clock));
         pools.put(Operation.Work.PAGE, new FairPool(Math.max(1, cpus / 2), member.blockingExecutor(), clock));

@@ -20,6 +20,8 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.wal.WalFailpoints;
+import io.actd.protocol.extension.DiagnoseResponse;
+import io.actd.protocol.extension.HistoryPosition;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
@@ -261,7 +263,10 @@ class DoctorTest {
         var repaired = new CompletableFuture<Boolean>();
         failpoints.arm(WalFailpoints.IN_SYNC, name -> repaired.join());
         try {
-            seesWhile(() -> ctl.run("put", "a", "b"), "CRITICAL: The disk of m0 is slow", "has not returned");
+            seesWhile(
+                    () -> ctl.run("put", "a", "b", "--command-timeout=5s"),
+                    "CRITICAL: The disk of m0 is slow",
+                    "has not returned");
         } finally {
             repaired.complete(true);
         }
@@ -379,6 +384,13 @@ class DoctorTest {
     @Test
     void membersStop_causesOutliveThemAndNoQuorumIsNeeded() {
         start(3, Map.of("election-timeout", "3000"));
+        Polling.await("m0 has samples of m1, before any client asks", TIMEOUT, INTERVAL, () -> {
+            var page = DiagnoseResponse.newBuilder();
+            member(0).events().history().readSamples(HistoryPosition.getDefaultInstance(), page);
+            return page.getSamplesList().stream()
+                    .filter(sample -> sample.getMemberId() == member(1).memberId())
+                    .findAny();
+        });
         var all = new ActdctlRunner(url(0) + "," + url(1) + "," + url(2));
         Runnable leadAndStop = () -> {
             if (!nodes.containsKey(1)) startMember(1);

@@ -10,7 +10,7 @@ const DELAY_SECONDS = 2;
 const MAX_LISTED_MEMBERS = 3;
 
 /** A canvas does not resolve light-dark(), so these suit both themes. */
-const color = index => ['#5680f0', '#14a89a', '#c964cf', '#d18b1f', '#7a9a2e'][index] ?? `hsl(${(137.5 * index) % 360} 55% 55%)`;
+const color = index => ['#5680f0', '#14a89a', '#c964cf', '#d9695f', '#7a9a2e'][index] ?? `hsl(${(137.5 * index) % 360} 55% 55%)`;
 const Dot = ({ index }) => html`<i class="dot" style=${{ background: color(index) }} />`;
 const clock = seconds => new Date(seconds * 1000).toLocaleTimeString('en-GB');
 const rate = value => `${decimal(value)}/s`;
@@ -104,7 +104,7 @@ const style = name => () => getComputedStyle(document.documentElement).getProper
 function drawMarks(plot, times) {
   const { ctx, bbox, scales: { x } } = plot;
   ctx.save();
-  ctx.strokeStyle = style('--chart-text')();
+  ctx.strokeStyle = style('--chart-mark')();
   ctx.lineWidth = devicePixelRatio;
   ctx.setLineDash([3 * devicePixelRatio]);
   ctx.beginPath();
@@ -130,7 +130,7 @@ function options({ format, whole, incrs }, members, onPoint, onDraw) {
     hooks: { draw: [onDraw], setCursor: [({ cursor }) => onPoint(cursor.idx ?? null)] },
     scales: { y: { range: (_, min, max) => [0, Math.max(whole ? 2 : 0, max * 1.2) || 1] } },
     axes: [
-      { ...axis, size: 24, space: 60, grid: { show: false }, values: (_, ticks) => ticks.map(tick => (tick % 60 ? '' : clock(tick).slice(0, 5))) },
+      { ...axis, size: 24, space: 50, incrs: [60, 120, 300, 600, 900, 1800], grid: { show: false }, values: (_, ticks) => ticks.map(tick => clock(tick).slice(0, 5)) },
       { ...axis, incrs, size: 72, space: 20, grid: { stroke: style('--chart-grid'), width: 1 }, values: (_, ticks) => ticks.map(tick => (whole && tick % 1 ? '' : format(tick))) },
     ],
     series: [{}, ...members.map((_, i) => ({ stroke: color(i), width: 1.5, points: { show: false, filter: isolated, size: 4, fill: color(i) } }))],

@@ -6,7 +6,7 @@ export const plural = (number = 0, noun) => `${count(number)} ${noun}${Number(nu
 
 export const decimal = (number = 0) => number.toLocaleString('en-US', { maximumFractionDigits: number < 1 ? 2 : number < 100 ? 1 : 0 });
 
-export const millis = (seconds = 0) => `${decimal(1000 * seconds)} ms`;
+export const millis = (seconds = 0) => (seconds < 1 ? `${decimal(1000 * seconds)} ms` : `${decimal(seconds)} s`);
 
 /** In powers of 1000, like actdctl. */
 export function size(bytes = 0) {

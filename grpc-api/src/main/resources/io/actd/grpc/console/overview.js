@@ -67,7 +67,7 @@ export function Overview() {
   return html`
     <${PageHeader} title="Overview"><span class="muted">Cluster <span class="mono">${hexId(status.header.cluster_id)}</span></span><//>
     <p id="health" class="card health ${tone}" role="status"><${Icon} name=${tone} />${sentence}</p>
-    ${findings && html`<div class="columns findings">${findings.map(finding => html`<${Finding} ...${finding} members=${members} />`)}</div>`}
+    ${findings && html`<div class="findings">${findings.map(finding => html`<${Finding} ...${finding} members=${members} />`)}</div>`}
     ${status.managed?.settings.paused && html`
       <p id="paused" class="notice warn"><b>Paused</b> Failed voters are not replaced until you run <span class="mono">actdctl cluster resume</span>.</p>`}
     <${Members} status=${status} />

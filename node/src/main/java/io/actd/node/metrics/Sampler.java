@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 final class Sampler implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Sampler.class);
 
+    /** The peers' samples are fetched after this many, so that they outlive a crash while no console is open. */
+    private static final int SAMPLES_PER_FETCH = 3;
+
     private record Counters(long nanos, long calls, long rejections, long fsyncs, double fsyncSeconds) {}
 
     private final ApiMeters api;
@@ -28,6 +31,7 @@ final class Sampler implements Runnable {
     private final MemberConfig config;
     private final IntSupplier connections;
     private final Supplier<List<CertificateValidity>> certificates;
+    private long samples;
     private Counters previous;
     private long[] previousLatencies = new long[HistogramBuckets.B1.bounds().size() + 1];
 
@@ -52,6 +56,7 @@ final class Sampler implements Runnable {
         try {
             var resources = resources();
             member.events().history().addSample(sample().setDbSize(resources.getDbSize()), resources);
+            if (++samples % SAMPLES_PER_FETCH == 0) member.reports().fetchFromPeers();
         } catch (RuntimeException e) { // it would cancel the timer; the store may just have been replaced or closed
             log.debug("skipped a sample of the metrics", e);
         }

@@ -143,6 +143,8 @@ public interface Operation {
     enum Work {
         /** In proportion to the size of the request, and without reading the store. It may run on an event loop. */
         LOOKUP,
+        /** A large report from memory, which must not wait for reads of a stalled disk. */
+        REPORT,
         /** A few records of the store. */
         READ,
         /** A short range, or one piece of a large response or of a watch's history. */
