@@ -17,7 +17,7 @@
   volumes: {{- include "actd.clientVolumes" . | nindent 4 }}
 {{- end }}
 
-{{- if not .Values.restore.from }}
+{{- if include "actd.replicas" . | int }}
 {{- $pod := include "actd.setupPod" . -}}
 # Not a hook, which would wait for ready pods: after a change of the settings, new members can join only once this Job has run.
 apiVersion: batch/v1

@@ -97,6 +97,22 @@ class HelmChartIT {
     }
 
     @Test
+    void noMembers_needNoSetupJob() {
+        assertContains("kind: Job", output(run("helm", "template", CHART.toString(), IMAGE, "--set=replicaCount=1")));
+        assertFalse(output(run("helm", "template", CHART.toString(), IMAGE, "--set=replicaCount=0"))
+                .contains("kind: Job"));
+    }
+
+    @Test
+    void backupVolume_isKeptByHelmAndArgoCd() {
+        var objects = output(run("helm", "template", CHART.toString(), IMAGE, "--set=backup.enabled=true"));
+        var claim = objects.substring(objects.indexOf("\nkind: PersistentVolumeClaim"))
+                .split("\n---", 2)[0];
+        assertContains("helm.sh/resource-policy: keep", claim);
+        assertContains("argocd.argoproj.io/sync-options: Prune=false,Delete=false", claim);
+    }
+
+    @Test
     void upgrades_keepSecretsAndPodTemplateAndProtectTheQuorum() {
         try (var release = new Release(api, "upgrades", servers.newDirectory())) {
             Supplier<List<JsonNode>> stable = () -> List.of(
@@ -129,7 +145,7 @@ class HelmChartIT {
     @Test
     void secureRelease_startsScalesAlertsAndRestartsAtNewAddresses() throws IOException {
         try (var release = new Release(api, "secure", servers.newDirectory())) {
-            release.upgrade(values("secure"), "--set=membership.voterGracePeriod=1h");
+            release.upgrade(values("secure"), "--set=membership.voterGracePeriod=1h,flags.election-timeout=3000");
             release.issueCertificates();
             var first = release.startMember(0);
             first.process().log().await("waiting for other members", Tools.TIMEOUT);
