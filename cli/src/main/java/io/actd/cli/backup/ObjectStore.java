@@ -6,6 +6,7 @@ import com.google.common.io.MoreFiles;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,6 +249,10 @@ final class ObjectStore implements AutoCloseable {
     private static String reason(RuntimeException failure) {
         if (!(failure instanceof AwsServiceException response) || response.awsErrorDetails() == null) {
             var text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            if (failure.getCause() instanceof URISyntaxException
+                    || text.contains("URI scheme of endpointOverride")
+                    || text.contains("Protocol must be"))
+                return "the endpoint must be a URL such as https://HOST:PORT; check AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL and the profile";
             return text.startsWith("Unable to load credentials")
                     ? "no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a profile or a role\n"
                             + text

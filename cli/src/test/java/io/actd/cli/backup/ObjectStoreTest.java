@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ObjectStoreTest {
@@ -112,6 +113,22 @@ class ObjectStoreTest {
     void malformedUrl_isRejected() {
         for (var url : List.of("s3://", "s3:///a", "gs://b/a", "s3://b//a", "s3://b/../a", "s3://host:9000/b"))
             assertThrows(CommandException.class, () -> Backup.open(url, log::add), url);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "localhost:9000", "127.0.0.1:9000", "s3://localhost"})
+    void endpointWithoutHttpScheme_isExplained(String endpoint) {
+        S3Server.configure(endpoint, S3Server.USER);
+        try {
+            var error = assertThrows(IOException.class, () -> {
+                try (var store = ObjectStore.open(URL, log::add)) {
+                    store.list();
+                }
+            });
+            assertTrue(error.getMessage().contains("the endpoint must be a URL such as https://"), error::getMessage);
+        } finally {
+            S3Server.clearConfiguration();
+        }
     }
 
     private static AutoCloseable serve(HttpHandler handler) throws IOException {
