@@ -1,5 +1,6 @@
 package io.actd.cli.rpc;
 
+import com.google.common.base.Throwables;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.grpc.ManagedChannel;
@@ -190,7 +191,8 @@ public final class RpcClient implements AutoCloseable {
                             settings.dialTimeout.plus(extra).toNanos());
                 } catch (IOException e) {
                     reason = "cannot reach " + endpoint + ": " + e.getMessage();
-                    retryable |= !(e.getCause() instanceof SSLException);
+                    // Netty wraps an alert that arrives after the client's part of the handshake.
+                    retryable |= Throwables.getCausalChain(e).stream().noneMatch(SSLException.class::isInstance);
                 }
             }
             if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0)

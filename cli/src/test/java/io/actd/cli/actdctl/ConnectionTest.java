@@ -4,18 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Actd;
-import io.actd.testkit.Polling;
 import io.actd.testkit.TestCa;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,12 +94,13 @@ class ConnectionTest {
 
     @Test
     @Tag("slow")
+    @Timeout(120)
     void failedHandshake_namesTheMissingFlag() {
         assertFails("specify the CA with --cacert", new ActdctlRunner(url).run("get", "k"));
-        // A connection reset can overtake the TLS alert.
-        Polling.await("the advice", Duration.ofMinutes(1), () -> Optional.of(
-                        new ActdctlRunner(url).run("get", "k", "--cacert", file("ca.crt")))
-                .filter(result -> result.exitCode() == 1 && result.err().contains("use --cert and --key")));
+        // A connection reset can overtake the TLS alert. Only the alert ends the attempts before the dial timeout.
+        assertFails(
+                "use --cert and --key",
+                new ActdctlRunner(url).run("get", "k", "--cacert", file("ca.crt"), "--dial-timeout=10m"));
         assertFails("use https://", new ActdctlRunner(url.replace("https:", "http:")).run("get", "k"));
     }
 
