@@ -41,7 +41,7 @@ class ClusterLeaseTest {
 
     @Test
     void leaseRenewedThroughFollower_expiresOnce() { // spec L-5, L-10, L-13, L-16
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 2));
             ok(follower.put("leased", "v", 7));
@@ -56,6 +56,7 @@ class ClusterLeaseTest {
             assertEquals(1, left.getKeysCount());
             assertEquals(-1, follower.timeToLive(8).getTTL());
 
+            cluster.clock.setPaused(false);
             cluster.awaitAll("expired", m -> m.localValueOf("leased").isEmpty());
             assertEquals(0, follower.keepAlive(7).getTTL()); // spec L-11
             for (var member : cluster.all()) {
@@ -67,7 +68,7 @@ class ClusterLeaseTest {
 
     @Test
     void followerAskedForKeys_listsThemLocally() { // spec L-16
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             ok(follower.put("k".repeat(2000), "v", 7));
@@ -80,7 +81,7 @@ class ClusterLeaseTest {
     @Test
     @Tag("slow")
     void manyKeepAlivesThroughFollower_travelInBatches() {
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 600));
             var sendersOfBatches = ConcurrentHashMap.<Long>newKeySet();
@@ -103,7 +104,7 @@ class ClusterLeaseTest {
 
     @Test
     void thousandsOfRequestsAwaitTheLeader_keepAliveIsNotRejected() {
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 600));
             ok(follower.grant(8, 600));
@@ -117,14 +118,17 @@ class ClusterLeaseTest {
 
     @Test
     void responseIsLost_requestIsResent() { // spec L-13
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             var lost = new AtomicInteger();
             cluster.network.drop(
                     message -> message instanceof PeerMessage.LeaderResponse && lost.getAndIncrement() == 0);
-            assertEquals(60, follower.keepAlive(7).getTTL());
-            assertTrue(lost.get() >= 2);
+            var response = follower.keepAliveLater(7);
+            TestCluster.await("the response is lost", () -> lost.get() == 1);
+            cluster.clock.advance(TestCluster.ELECTION_TIMEOUT);
+            assertEquals(60, ok(LeaseKeepAliveResponse.class, response).getTTL());
+            assertEquals(2, lost.get());
         }
     }
 
@@ -176,7 +180,7 @@ class ClusterLeaseTest {
 
     @Test
     void revocationOutsideLeadersTerm_isRejectedNotForwarded() { // track record L1
-        try (var cluster = TestCluster.ofThree(dir)) {
+        try (var cluster = TestCluster.withPausedClock(dir)) {
             var leader = cluster.leader();
             ok(leader.grant(7, 60));
             long term = leader.api().status().term();

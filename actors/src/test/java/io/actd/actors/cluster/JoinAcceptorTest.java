@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.bootstrap.JoinAcceptor;
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.ManualClock;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.state.cluster.ClusterTable;
@@ -39,7 +40,8 @@ class JoinAcceptorTest {
                 .setVoters(3)
                 .setVoterGraceMillis(600_000)
                 .setReplicaGraceMillis(600_000);
-        cluster = TestCluster.ofThree(dir, new MemberConfig.Reconfiguration(true, 1, settings.build(), ""));
+        cluster = TestCluster.withStableLeader(
+                dir, new MemberConfig.Reconfiguration(true, 1, settings.build(), ""), CorruptionCheckSettings.NONE);
         cluster.awaitAll(
                 "managed", member -> member.api().state().members().managed().isEnabled());
     }

@@ -37,7 +37,7 @@ class ReplicaTest {
     private TestCluster managedCluster() {
         var paused =
                 MembershipSettings.newBuilder().setVoters(3).setPaused(true).build();
-        var cluster = TestCluster.ofThree(
+        var cluster = TestCluster.withStableLeader(
                 dir,
                 new MemberConfig.Reconfiguration(false, 1, paused, ""),
                 new CorruptionCheckSettings(false, Duration.ZERO, Duration.ofMillis(200)));

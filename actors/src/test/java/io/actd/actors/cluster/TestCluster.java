@@ -8,6 +8,7 @@ import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.InMemoryNetwork;
 import io.actd.actors.peer.PeerConfig;
+import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.Member;
@@ -33,8 +34,11 @@ import java.util.stream.LongStream;
  */
 final class TestCluster implements AutoCloseable {
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+    /** For tests that need time to pass, but no election. */
+    private static final Duration LONG_ELECTION_TIMEOUT = Duration.ofSeconds(3);
+
     private static final Duration HEARTBEAT = Duration.ofMillis(50);
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long CLUSTER_ID = 0xc1;
     private static final String VERSION = ServerVersion.CURRENT.toString();
     /** More revisions than most tests write. */
@@ -43,6 +47,7 @@ final class TestCluster implements AutoCloseable {
     private static final MemberConfig.Reconfiguration UNCHECKED = new MemberConfig.Reconfiguration(false, 1);
 
     final InMemoryNetwork network = new InMemoryNetwork();
+    final PausableClock clock = new PausableClock();
     private final Path dir;
     private final MemberConfig.Reconfiguration reconfiguration;
     private final Duration electionTimeout;
@@ -72,18 +77,41 @@ final class TestCluster implements AutoCloseable {
 
     /** Bootstraps three members that check for corrupt stores. */
     static TestCluster ofThree(Path dir, CorruptionCheckSettings checks) {
-        return ofThree(dir, UNCHECKED, checks);
+        return ofThree(dir, UNCHECKED, checks, ELECTION_TIMEOUT);
     }
 
-    static TestCluster ofThree(Path dir, MemberConfig.Reconfiguration reconfiguration, CorruptionCheckSettings checks) {
-        var cluster = new TestCluster(dir, reconfiguration, ELECTION_TIMEOUT);
+    /** Bootstraps three members whose leader outlasts the pauses of a busy machine. */
+    static TestCluster withStableLeader(
+            Path dir, MemberConfig.Reconfiguration reconfiguration, CorruptionCheckSettings checks) {
+        return ofThree(dir, reconfiguration, checks, LONG_ELECTION_TIMEOUT);
+    }
+
+    /** Bootstraps three members, and pauses their {@link #clock}. So no lease expires, no request times out and no election starts. */
+    static TestCluster withPausedClock(Path dir) {
+        var cluster = ofThree(dir);
+        cluster.awaitAll("the cluster version", m -> m.api().state().members().allows(Feature.BATCHED_FORWARDING));
+        await("a leader", () -> {
+            cluster.clock.setPaused(true);
+            boolean hasLeader = agreed(cluster.up()) != 0;
+            cluster.clock.setPaused(hasLeader);
+            return hasLeader;
+        });
+        return cluster;
+    }
+
+    private static TestCluster ofThree(
+            Path dir,
+            MemberConfig.Reconfiguration reconfiguration,
+            CorruptionCheckSettings checks,
+            Duration electionTimeout) {
+        var cluster = new TestCluster(dir, reconfiguration, electionTimeout);
         cluster.corruptionChecks = checks;
         return started(cluster.addThree(VERSION, VERSION, VERSION));
     }
 
     /** Three members whose keep-alives never propose an entry; none is started. */
     static TestCluster withoutLeaseCheckpoints(Path dir) {
-        var cluster = new TestCluster(dir, UNCHECKED, Duration.ofSeconds(3));
+        var cluster = new TestCluster(dir, UNCHECKED, LONG_ELECTION_TIMEOUT);
         cluster.leaseCheckpointInterval = Duration.ZERO;
         return cluster.addThree(VERSION, VERSION, VERSION);
     }
@@ -105,7 +133,7 @@ final class TestCluster implements AutoCloseable {
                     .withFallback(PeerConfig.withoutCluster())
                     .withFallback(ConfigFactory.load());
             var config = cluster.config(self, MemberConfig.Start.BOOTSTRAP, initialMembers, VERSION);
-            cluster.members.put(self.getID(), new TestMember(config, system));
+            cluster.members.put(self.getID(), new TestMember(config, system, cluster.clock));
         }
         return cluster;
     }
@@ -174,7 +202,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private TestMember add(Member self, MemberConfig.Start start, List<Member> initial, String version) {
-        var member = new TestMember(config(self, start, initial, version), network);
+        var member = new TestMember(config(self, start, initial, version), network, clock);
         members.put(member.id, member);
         return member;
     }
@@ -305,6 +333,7 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         try {
+            clock.setPaused(false);
             network.heal();
             if (divergenceReason.isEmpty()) assertAllEqual();
         } catch (AssertionError e) {

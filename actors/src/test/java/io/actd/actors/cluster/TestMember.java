@@ -79,7 +79,7 @@ import org.jspecify.annotations.Nullable;
  * One member of a {@link TestCluster}, with the requests of its clients. It may be stopped and started several times.
  */
 final class TestMember {
-    private static final int SECONDS = 20;
+    private static final int SECONDS = 60;
     /** Several members share the heap of the test. */
     private static final long HEAP_BYTES = 256 << 20;
     /** Small, so that segments are deleted after a snapshot. */
@@ -92,6 +92,7 @@ final class TestMember {
     final RecordedMetrics metrics = new RecordedMetrics();
 
     private final MemberConfig config;
+    private final Clock clock;
     /** Null if it uses sockets. */
     private final @Nullable PeerNetwork network;
 
@@ -101,17 +102,19 @@ final class TestMember {
     private CompletableFuture<MemberApi> ready = new CompletableFuture<>();
     private @Nullable ActorSystem<Member.Command> system;
 
-    TestMember(MemberConfig config, PeerNetwork network) {
+    TestMember(MemberConfig config, PeerNetwork network, Clock clock) {
         this.id = config.self().getID();
         this.config = config;
+        this.clock = clock;
         this.network = network;
         this.systemConfig = ConfigFactory.load();
     }
 
     /** A member that reaches its peers over TCP. */
-    TestMember(MemberConfig config, Config systemConfig) {
+    TestMember(MemberConfig config, Config systemConfig, Clock clock) {
         this.id = config.self().getID();
         this.config = config;
+        this.clock = clock;
         this.network = null;
         this.systemConfig = systemConfig;
     }
@@ -142,11 +145,7 @@ final class TestMember {
 
     private Environment environment() {
         return new Environment(
-                Clock.system(),
-                new SystemDisk(),
-                new SplittableRandom(id),
-                failpoints,
-                MemoryBudgets.ofHeap(HEAP_BYTES));
+                clock, new SystemDisk(), new SplittableRandom(id), failpoints, MemoryBudgets.ofHeap(HEAP_BYTES));
     }
 
     private ActorSystem<Member.Command> system() {

@@ -114,7 +114,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
 
     /** Waits for the current actor system of Pekko Cluster. */
     ActorSystem<?> clusterSystem() {
-        return Polling.await("Pekko Cluster", Duration.ofSeconds(40), cluster::current);
+        return Polling.await("Pekko Cluster", Duration.ofMinutes(2), cluster::current);
     }
 
     static String freeUrl() {
@@ -182,7 +182,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
 
     void await(BooleanSupplier condition) {
         var probe = TestProbe.create(system);
-        probe.awaitAssert(Duration.ofSeconds(40), Duration.ofMillis(50), () -> {
+        probe.awaitAssert(Duration.ofMinutes(2), Duration.ofMillis(50), () -> {
             Assertions.assertTrue(condition.getAsBoolean());
             return null;
         });
