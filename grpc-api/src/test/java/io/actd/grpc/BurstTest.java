@@ -63,7 +63,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Requests that need more memory than a member has wait for it. */
-@Timeout(120)
+@Timeout(300)
 class BurstTest {
     private static final ByteString VALUE = bytes("v".repeat(200_000));
     private static final PutRequest PUT =

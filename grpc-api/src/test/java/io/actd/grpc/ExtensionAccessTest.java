@@ -14,7 +14,6 @@ import io.actd.actors.scheduler.Requester;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.state.CommandPayload;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.Feature;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
@@ -64,7 +63,7 @@ class ExtensionAccessTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         server = TestServer.start(dir);
-        TestServer.await("the features", () -> server.member().state().members().allows(Feature.EXTENSIONS));
+        server.awaitFeatures();
         lease(1, "bob/secret");
         lease(2, "ann/lock/2");
         lease(3, "ann/shared", "bob/shared");

@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
@@ -35,7 +36,8 @@ class JwtValidityTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private static final SecretKeySpec SECRET = new SecretKeySpec(new byte[32], "HmacSHA256");
-    private static final JwtTokenProvider JWT = new JwtTokenProvider("HS256", SECRET, SECRET, Duration.ofHours(1));
+    private static final JwtTokenProvider JWT =
+            new JwtTokenProvider("HS256", SECRET, SECRET, Duration.ofHours(1), InstantSource.system());
 
     @TempDir
     static Path dir;

@@ -40,6 +40,7 @@ class ReplicaApiTest {
             replica = new FaultInjectingMember(api);
             return replica;
         });
+        server.awaitFeatures();
         calls = new TestCalls(server);
         var add = MemberAddRequest.newBuilder()
                 .addPeerURLs("http://127.0.0.1:1")

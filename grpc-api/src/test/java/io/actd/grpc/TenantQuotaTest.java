@@ -76,8 +76,9 @@ class TenantQuotaTest {
         start(TestServer.start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, quotaBytes, api -> api));
     }
 
-    private void start(TestServer started) {
+    private void start(TestServer started) throws InterruptedException {
         server = started;
+        server.awaitFeatures();
         var auth = AuthGrpc.newBlockingStub(server.channel());
         for (var name : List.of("root", "ann", "bob")) {
             auth.userAdd(AuthUserAddRequest.newBuilder()

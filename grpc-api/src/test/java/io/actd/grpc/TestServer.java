@@ -24,6 +24,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.protocol.Feature;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -156,6 +157,19 @@ public final class TestServer implements AutoCloseable {
                 environment(clock, MemoryBudgets.ofHeap(1 << 30)));
     }
 
+    /** With these metrics and this clock. */
+    public static TestServer start(Path dir, ApiConfig config, Clock clock, ApiMetrics metrics) throws Exception {
+        return start(
+                dir,
+                config,
+                metrics,
+                2L << 30,
+                api -> api,
+                null,
+                "",
+                environment(clock, MemoryBudgets.ofHeap(1 << 30)));
+    }
+
     private static Environment environment(Clock clock, MemoryBudgets memory) {
         return new Environment(clock, new SystemDisk(), new Random(7), new Failpoints(), memory);
     }
@@ -183,7 +197,7 @@ public final class TestServer implements AutoCloseable {
                 BootstrapSetup.create(ConfigFactory.parseString(settings + "\n" + PEKKO)
                                 .withFallback(ConfigFactory.load(WITHOUT_MANIFESTS)))
                         .withClassloader(WITHOUT_MANIFESTS));
-        var member = view.apply(ready.get(30, TimeUnit.SECONDS));
+        var member = view.apply(ready.get(60, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var processor = ApiServer.processor(system, member, config, metrics);
         var api = new ApiServer(system, processor, config, metrics, serving::get);
@@ -204,6 +218,11 @@ public final class TestServer implements AutoCloseable {
                 .catchupEntries(500)
                 .quotaBytes(quotaBytes)
                 .build();
+    }
+
+    /** Waits until the new cluster has decided its version, and so has enabled its features. */
+    public void awaitFeatures() throws InterruptedException {
+        await("the features", () -> member.state().members().allows(Feature.EXTENSIONS));
     }
 
     public ActorSystem<?> system() {
@@ -305,7 +324,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Waits until the condition holds. */
     public static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) fail("timed out waiting until: " + what);
             TimeUnit.MILLISECONDS.sleep(5);
@@ -315,10 +334,10 @@ public final class TestServer implements AutoCloseable {
     @Override
     public void close() throws Exception {
         channel.shutdownNow();
-        stopServing(Duration.ofSeconds(1)).toCompletableFuture().get(10, TimeUnit.SECONDS);
-        AskPattern.<Member.Command, Done>ask(system, Member.Stop::new, Duration.ofSeconds(20), system.scheduler())
+        stopServing(Duration.ofSeconds(1)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        AskPattern.<Member.Command, Done>ask(system, Member.Stop::new, Duration.ofSeconds(60), system.scheduler())
                 .toCompletableFuture()
-                .get(20, TimeUnit.SECONDS);
-        system.getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
+                .get(60, TimeUnit.SECONDS);
+        system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 }

@@ -13,6 +13,7 @@ import io.jsonwebtoken.Jwts;
 import io.jsonwebtoken.security.SecureDigestAlgorithm;
 import java.security.Key;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
     private final @Nullable Key signingKey;
     private final JwtParser parser;
     private final Duration ttl;
+    private final InstantSource time;
     private final Cache<String, VerifiedToken> cache = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(CACHE_BYTES)
@@ -50,14 +52,18 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
      * @param signingKey the private key or shared secret; null if this member only verifies tokens
      * @param verificationKey the public key; the same as {@code signingKey} if that is a shared secret
      * @param ttl time to live of a new token; using the token does not extend it
+     * @param time the clock by which tokens expire
      * @throws IllegalArgumentException if a key does not suit the algorithm, or the two keys do not match
      */
     @SuppressWarnings("unchecked") // the library checks the key type on use
-    public JwtTokenProvider(String algorithm, @Nullable Key signingKey, Key verificationKey, Duration ttl) {
+    public JwtTokenProvider(
+            String algorithm, @Nullable Key signingKey, Key verificationKey, Duration ttl, InstantSource time) {
         this.algorithm = (SecureDigestAlgorithm<Key, ?>) Jwts.SIG.get().forKey(algorithm);
         this.signingKey = signingKey;
         this.ttl = ttl;
+        this.time = time;
         this.parser = Jwts.parser()
+                .clock(() -> Date.from(time.instant()))
                 .sig()
                 .clear()
                 .add(this.algorithm)
@@ -89,7 +95,7 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
         var digest = claims.digest();
         if (digest != null)
             token.claim(PASSWORD_DIGEST, digest.password()).claim(PERMISSIONS_DIGEST, digest.permissions());
-        return token.expiration(new Date(System.currentTimeMillis() + ttl.toMillis()))
+        return token.expiration(new Date(time.millis() + ttl.toMillis()))
                 .signWith(key, algorithm)
                 .compact();
     }
@@ -102,7 +108,7 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
             if (verified == null) return null;
             cache.put(token, verified);
         }
-        return System.currentTimeMillis() < verified.expiresAtMillis ? verified.claims : null;
+        return time.millis() < verified.expiresAtMillis ? verified.claims : null;
     }
 
     private @Nullable VerifiedToken parse(String token) {

@@ -47,11 +47,15 @@ class PlainApiTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        var settings = "actd.api.event-stream-keep-alive = 20 ms";
-        server = TestServer.start(
-                dir, TestApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> api, null, settings);
+        server = startWithKeepAlive(dir, "20 ms");
         grpc = new TestCalls(server);
         client = PlainClient.of(server);
+    }
+
+    private static TestServer startWithKeepAlive(Path dir, String interval) throws Exception {
+        var settings = "actd.api.event-stream-keep-alive = " + interval;
+        return TestServer.start(
+                dir, TestApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> api, null, settings);
     }
 
     @AfterAll
@@ -274,6 +278,19 @@ class PlainApiTest {
         }
 
         await("the watches are closed", () -> watchBytes() == 0);
+    }
+
+    @Test
+    void noKeepAliveIsDue_watchBeginsWithItsIdAndHasOnlyEvents(@TempDir Path dir) throws Exception {
+        try (var quiet = startWithKeepAlive(dir, "1 h");
+                var own = PlainClient.of(quiet)) {
+            long start = revision(own.put("a", ""));
+            try (var events = own.watch("a?watch")) {
+                assertEquals("id: " + start, events.next());
+                own.delete("a");
+                assertEquals(deleteEvent("a", start + 1) + "\nid: " + (start + 1), events.next());
+            }
+        }
     }
 
     @Test

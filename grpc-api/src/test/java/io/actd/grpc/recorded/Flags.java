@@ -11,11 +11,13 @@ import io.actd.persistence.operation.RequestLimits;
 import io.actd.testkit.TestCa;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.spec.SecretKeySpec;
 
 /** The flags of a scenario that concern the API layer, and the signing keys they name. */
@@ -23,6 +25,7 @@ final class Flags {
     private static final Map<String, KeyPair> KEYS = new ConcurrentHashMap<>();
 
     private final Map<String, String> values = new HashMap<>();
+    private final AtomicReference<Instant> jwtTime = new AtomicReference<>(Instant.now());
 
     Flags(JsonNode flags) {
         var last = "";
@@ -51,6 +54,11 @@ final class Flags {
         if ("false".equals(values.get("enable-grpc-gateway"))) settings.features = Set.of();
         settings.auth = login();
         return settings.build("3.7.1");
+    }
+
+    /** No other time passes for the JWTs of the scenario. */
+    void advanceJwtTime(long millis) {
+        jwtTime.updateAndGet(time -> time.plusMillis(millis));
     }
 
     boolean has(String flag) {
@@ -82,15 +90,16 @@ final class Flags {
     }
 
     /** Tokens that are signed with a key of that name, such as {@code es256} or {@code other-es256}. */
-    static JwtTokenProvider tokens(String key, boolean signing, Duration ttl) {
+    JwtTokenProvider tokens(String key, boolean signing, Duration ttl) {
         var method = key.substring(key.indexOf('-') + 1).toUpperCase(Locale.ROOT);
         if (method.startsWith("HS")) {
             var secret = new SecretKeySpec(
                     key.repeat(16).getBytes(java.nio.charset.StandardCharsets.US_ASCII), "HmacSHA256");
-            return new JwtTokenProvider(method, secret, secret, ttl);
+            return new JwtTokenProvider(method, secret, secret, ttl, jwtTime::get);
         }
         var keyPair = KEYS.computeIfAbsent(
                 key, first -> method.startsWith("ES") ? TestCa.keys("EC", 256) : TestCa.keys("RSA", 2048));
-        return new JwtTokenProvider(method, signing ? keyPair.getPrivate() : null, keyPair.getPublic(), ttl);
+        return new JwtTokenProvider(
+                method, signing ? keyPair.getPrivate() : null, keyPair.getPublic(), ttl, jwtTime::get);
     }
 }

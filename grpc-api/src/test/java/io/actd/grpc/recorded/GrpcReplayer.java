@@ -87,12 +87,16 @@ final class GrpcReplayer implements AutoCloseable {
             else if (step.has("expect")) expect(where, step);
             else if (step.has("quiet")) assertNull(open.get(text(step, "quiet")).pollUnexpected(), where);
             else if (step.has("cancel")) open.remove(text(step, "cancel")).cancel();
-            else if (step.has("wait_ms"))
-                TimeUnit.MILLISECONDS.sleep(step.get("wait_ms").asLong());
+            else if (step.has("wait_ms")) waitFor(step.get("wait_ms").asLong());
             else if (step.has("restart")) restart();
             else if (step.has("sign")) sign(step.get("sign"));
             else fail("no such step: " + where);
         }
+    }
+
+    private void waitFor(long millis) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(millis);
+        flags.advanceJwtTime(millis);
     }
 
     private void restart() throws Exception {
@@ -103,7 +107,7 @@ final class GrpcReplayer implements AutoCloseable {
     /** Issues a token as another member would. */
     private void sign(JsonNode token) {
         var ttl = Duration.ofSeconds(token.get("seconds").asLong());
-        var signed = Flags.tokens(text(token, "key"), true, ttl)
+        var signed = flags.tokens(text(token, "key"), true, ttl)
                 .issue(new JwtClaims(
                         new AuthInfo(
                                 text(token, "username"), token.get("revision").asLong()),

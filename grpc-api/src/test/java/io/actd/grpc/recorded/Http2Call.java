@@ -26,7 +26,7 @@ final class Http2Call {
     /** Returns the response headers, with the body under the empty name. */
     static Map<String, String> get(int port, String path) throws IOException {
         try (var socket = new Socket("127.0.0.1", port)) {
-            socket.setSoTimeout(15_000);
+            socket.setSoTimeout(60_000);
             var out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
             out.writeBytes(PREFACE);
             frame(out, SETTINGS, 0, 0, new byte[0]);

@@ -34,6 +34,7 @@ final class HttpReplayer implements AutoCloseable {
     private final Path dir = Files.createTempDirectory("recorded");
     private final Placeholders placeholders = new Placeholders();
     private final Map<String, LineResponse> streams = new HashMap<>();
+    private final PausableClock clock = new PausableClock();
     private final TestServer server;
 
     private HttpReplayer(JsonNode scenario) throws Exception {
@@ -45,7 +46,7 @@ final class HttpReplayer implements AutoCloseable {
             }
         };
         var flags = new Flags(scenario.get("flags"));
-        this.server = TestServer.start(dir, flags.config(), metrics, 2L << 30, api -> api);
+        this.server = TestServer.start(dir, flags.config(), clock, metrics);
         var self = server.member().state().members().all().getFirst();
         placeholders.bind("client_url", self.getClientURLs(0));
         placeholders.bind("peer_url", self.getPeerURLs(0));
@@ -62,10 +63,13 @@ final class HttpReplayer implements AutoCloseable {
 
     private void replay() throws Exception {
         int number = 0;
+        // No lease expires before the step that waits for the deletion of its keys.
+        clock.setPaused(scenario.findValuesAsText("path").contains("/v3/lease/grant")
+                && scenario.get("steps").valueStream().anyMatch(HttpReplayer::awaitsDeletion));
         for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
-            if (step.has("after"))
-                TimeUnit.MILLISECONDS.sleep((long) (step.get("after").asDouble() * 1000));
+            if (awaitsDeletion(step)) clock.setPaused(false);
+            if (step.has("after")) waitFor(step.get("after").asDouble());
             try {
                 if (step.has("stream")) stream(step);
                 else if (step.has("http")) overHttp2(step);
@@ -96,10 +100,25 @@ final class HttpReplayer implements AutoCloseable {
                 && !step.path("answerHeaders").has("access-control-allow-origin");
     }
 
+    private static boolean awaitsDeletion(JsonNode step) {
+        return step.path("lines").toString().contains("DELETE");
+    }
+
     private static void assertRefused(HttpCall call) throws Exception {
         try (call) {
             assertEquals(403, call.head().status());
         }
+    }
+
+    /** An added voter never starts, so the leader steps down meanwhile, which takes longer on a busy machine. */
+    private void waitFor(double seconds) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep((long) (seconds * 1000));
+        var member = server.member();
+        if (member.state().members().all().stream()
+                        .filter(each -> !each.getIsLearner())
+                        .count()
+                > 1)
+            TestServer.await("the leader steps down", () -> !member.status().hasLeader());
     }
 
     private HttpCall call(JsonNode step) throws Exception {

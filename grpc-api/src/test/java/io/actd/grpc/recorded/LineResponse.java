@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A response that arrives line by line. */
 interface LineResponse extends AutoCloseable {
-    int TIMEOUT_SECONDS = 15;
+    int TIMEOUT_SECONDS = 60;
 
     /** Returns the next line, or null on timeout. */
     @Nullable

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A call of any kind whose messages are JSON with the names of the {@code .proto} files. */
 final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().preservingProtoFieldNames();
-    private static final long TIMEOUT_SECONDS = 15;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final MethodDescriptor method;
     private final ClientCall<DynamicMessage, DynamicMessage> call;

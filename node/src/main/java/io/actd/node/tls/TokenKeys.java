@@ -9,6 +9,7 @@ import java.security.Key;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.crypto.spec.SecretKeySpec;
@@ -49,7 +50,7 @@ public final class TokenKeys {
                     : Pem.publicKey(publicFile.orElseThrow());
         }
         try {
-            return new JwtTokenProvider(method, signing, verifying, ttl);
+            return new JwtTokenProvider(method, signing, verifying, ttl, InstantSource.system());
         } catch (IllegalArgumentException e) {
             throw new TlsException(
                     "--auth-token: " + file + " cannot be used with " + method + ": " + e.getMessage(), e);
