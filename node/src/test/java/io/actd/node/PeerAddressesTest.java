@@ -161,7 +161,7 @@ class PeerAddressesTest {
     @Tag("slow")
     void arteryCannotBind_theClusterServesAndArteryStartsLater() throws Exception {
         var management = "http://127.0.0.1:" + Ports.free();
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var taken = new ServerSocket(ports[3], 1, InetAddress.getLoopbackAddress())) {
             overrides = ConfigFactory.parseMap(Map.of("pekko.remote.artery.bind.port", taken.getLocalPort()));
             flags(0).put("listen-management-urls", management);
             bootstrap(url("http", 0));

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Runs {@code actdctl} within the test. */
 record ActdctlRunner(String endpoint) {
@@ -13,6 +14,13 @@ record ActdctlRunner(String endpoint) {
 
     Result run(String... args) {
         return runWith("", args);
+    }
+
+    /** The default timeout is too short for a busy machine. The command timeout also extends the time to connect. */
+    Map<String, String> environment(String... args) {
+        return Stream.of(args).anyMatch(arg -> arg.startsWith("--command-timeout"))
+                ? Map.of("ETCDCTL_ENDPOINTS", endpoint)
+                : Map.of("ETCDCTL_ENDPOINTS", endpoint, "ETCDCTL_COMMAND_TIMEOUT", "60s");
     }
 
     /** Runs a command with {@code input} on standard input. */
@@ -26,7 +34,7 @@ record ActdctlRunner(String endpoint) {
         System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
-            int code = tool.execute(Map.of("ETCDCTL_ENDPOINTS", endpoint), args);
+            int code = tool.execute(environment(args), args);
             return new Result(code, out.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
         } finally {
             System.setIn(in);

@@ -15,7 +15,6 @@ import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -349,7 +348,7 @@ class ActdctlTest {
         try (var sink = pipe.sink()) {
             var top = new Actdctl();
             top.out = Channels.newOutputStream(sink);
-            assertEquals(0, top.execute(Map.of("ETCDCTL_ENDPOINTS", tool.endpoint()), "top", "--once"));
+            assertEquals(0, top.execute(tool.environment(), "top", "--once"));
         }
     }
 
@@ -397,7 +396,7 @@ class ActdctlTest {
         };
         var watching = new Actdctl();
         watching.out = java.io.OutputStream.nullOutputStream();
-        var thread = new Thread(() -> watching.execute(Map.of("ETCDCTL_ENDPOINTS", tool.endpoint()), args));
+        var thread = new Thread(() -> watching.execute(tool.environment(), args));
         thread.setDaemon(true);
         thread.start();
         tool.run("del", "watched");

@@ -519,7 +519,7 @@ class BackupTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         tool = new ActdctlRunner(url);
-        try (var backup = new ContinuousBackup(url, "unused", backup())) {
+        try (var backup = backUpOnceServing(url)) {
             var lease = tool.run("lease", "grant", "600").out().split(" ")[1];
             put("leased", "x", "--lease=" + lease);
             backup.awaitSaved();
@@ -533,6 +533,12 @@ class BackupTest {
         } finally {
             etcd.destroyForcibly().waitFor();
         }
+    }
+
+    private ContinuousBackup backUpOnceServing(String url) throws Exception {
+        assertEquals(
+                0, new ActdctlRunner(url).run("get", "k", "--dial-timeout=2m").exitCode());
+        return new ContinuousBackup(url, "unused", backup());
     }
 
     private String fromBackup(Object... args) {

@@ -155,6 +155,7 @@ class ClusterCommandsTest {
         flags.put("discovery-peer-urls", String.join(",", peerUrls.values()));
         flags.put("peer-secret-file", directory.resolve("secret").toString());
         flags.put("zone", "z");
+        flags.put("election-timeout", "3000"); // a leadership transfer must finish within it
         flags.put("audit-log", directory.resolve(name + ".audit").toString());
         var started = new FutureTask<>(() -> members.put(name, Actd.start(flags)));
         Thread.ofPlatform().daemon().start(started);
@@ -166,7 +167,7 @@ class ClusterCommandsTest {
     }
 
     private ActdctlRunner.Result attempt(String member, String line) {
-        return new ActdctlRunner(url(member)).run((line + " --command-timeout=60s").split(" "));
+        return new ActdctlRunner(url(member)).run(line.split(" "));
     }
 
     private String run(String member, String line) {

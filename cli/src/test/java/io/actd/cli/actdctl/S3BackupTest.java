@@ -265,10 +265,9 @@ class S3BackupTest {
                 "--upload-every=1s",
                 "--spool-dir=" + directory.resolve("spool"));
         builder.environment().clear();
+        builder.environment().putAll(tool.environment());
         builder.environment()
                 .putAll(Map.of(
-                        "ETCDCTL_ENDPOINTS",
-                        tool.endpoint(),
                         "AWS_ENDPOINT_URL_S3",
                         s3.url(),
                         "AWS_ACCESS_KEY_ID",

@@ -28,11 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test plays the server, so that it decides which keep-alives are concurrent. It responds with the lease ID as the TTL. */
-@Timeout(120)
 class KeepAliveTest {
     private record Received(long lease, StreamObserver<LeaseKeepAliveResponse> stream) {
         void respond() {

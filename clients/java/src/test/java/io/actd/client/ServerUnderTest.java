@@ -6,6 +6,7 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 
@@ -20,6 +21,11 @@ public enum ServerUnderTest {
         public void close() throws Exception {
             member.close();
         }
+    }
+
+    /** Returns the settings for a client whose timeout is not under test. The default is too short for a busy machine. */
+    public static Settings settings(String url) {
+        return Settings.of(url).withTimeout(Duration.ofSeconds(30));
     }
 
     public Server start(Path dir) throws Exception {

@@ -80,7 +80,7 @@ class WatchTest extends ServerTest {
     void connectionBreaksRepeatedly_changesArriveOnceInOrder() throws Exception {
         var listener = new RecordingListener();
         try (var proxy = new TcpProxy(server.url());
-                var client = Store.connect(proxy.url());
+                var client = Store.connect(ServerUnderTest.settings(proxy.url()));
                 var watch = client.watch(prefix("a/"), listener)) {
             for (int i = 0; i < 200; i++) {
                 store.put("a/x", "" + i);
@@ -104,7 +104,7 @@ class WatchTest extends ServerTest {
     void compactedWhileDisconnected_watchResyncs() throws Exception {
         var listener = new RecordingListener();
         try (var proxy = new TcpProxy(server.url());
-                var client = Store.connect(proxy.url());
+                var client = Store.connect(ServerUnderTest.settings(proxy.url()));
                 var watch = client.watch(prefix("b/"), listener)) {
             store.put("b/1", "1");
             assertEquals("b/1=1", listener.next());
@@ -129,7 +129,7 @@ class WatchTest extends ServerTest {
                 var empty = begin(dir.resolve("2"), "http://127.0.0.1:1");
                 var other = begin(dir.resolve("3"), "http://127.0.0.1:2");
                 var proxy = new TcpProxy(first.url());
-                var client = Store.connect(proxy.url());
+                var client = Store.connect(ServerUnderTest.settings(proxy.url()));
                 var watch = client.watch(prefix("f/"), listener)) {
             for (int i = 0; i < 5; i++) {
                 client.put("f/1", "" + i);
@@ -138,7 +138,7 @@ class WatchTest extends ServerTest {
             for (var next : List.of(empty, other)) {
                 proxy.rejectConnections();
                 assertEquals("interrupted", listener.next());
-                try (var direct = Store.connect(next.url())) {
+                try (var direct = Store.connect(ServerUnderTest.settings(next.url()))) {
                     // The second store is another cluster, and its revision is higher than that of the first.
                     for (int i = 0; i < (next == other ? 20 : 1); i++) direct.put("f/2", "old");
                 }
@@ -171,7 +171,7 @@ class WatchTest extends ServerTest {
         };
         try (var other = begin(dir, "http://127.0.0.1:2");
                 var proxy = new TcpProxy(server.url());
-                var client = Store.connect(proxy.url());
+                var client = Store.connect(ServerUnderTest.settings(proxy.url()));
                 var watch = client.watch(prefix("refused/"), listener)) {
             proxy.redirectTo(other.url());
             proxy.disconnect();
@@ -194,7 +194,7 @@ class WatchTest extends ServerTest {
         var fast = new RecordingListener();
         int changes = 40;
         String value = "x".repeat(1 << 20);
-        try (var client = Store.connect(server.url());
+        try (var client = Store.connect(ServerUnderTest.settings(server.url()));
                 var blocked = client.watch(prefix("c/"), change -> {
                     try {
                         go.await();
@@ -220,7 +220,7 @@ class WatchTest extends ServerTest {
         // fragmented.
         for (int i = 0; i < puts.length; i++) puts[i] = put("d/" + i, "y".repeat(32 << 10));
         store.when().then(puts).commit();
-        try (var client = Store.connect(server.url());
+        try (var client = Store.connect(ServerUnderTest.settings(server.url()));
                 var watch = client.watchWithPrevious(prefix("d/"), 0, listener)) {
             store.when().then(puts).commit();
             for (int i = 0; i < puts.length; i++) assertTrue(listener.next().startsWith("d/" + i + "=y"));
@@ -243,7 +243,7 @@ class WatchTest extends ServerTest {
         var puts = new RecordingListener();
         var deletes = new RecordingListener();
         try (var proxy = new TcpProxy(server.url());
-                var client = Store.connect(proxy.url())) {
+                var client = Store.connect(ServerUnderTest.settings(proxy.url()))) {
             client.watch(prefix("filter/"), WatchOptions.fromNow().onlyPuts(), puts);
             client.watch(prefix("filter/"), WatchOptions.fromNow().onlyDeletes(), deletes);
             proxy.disconnect();

@@ -3,6 +3,7 @@ package io.actd.pekko;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.client.Op;
+import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.client.recipes.ServiceRegistry;
 import io.actd.testkit.ExternalMember;
@@ -69,7 +70,7 @@ class ServiceRegistryIT {
                 pekko.actor.provider = local
                 pekko.io.dns.async-dns { nameservers = ["%s"], search-domains = [], ndots = 1, resolve-timeout = 30s }
                 """.formatted(dns));
-        store = Store.connect(url);
+        store = Store.connect(Settings.of(url).withTimeout(LONG));
         registry = new ServiceRegistry(store, LONG);
     }
 
@@ -165,6 +166,7 @@ class ServiceRegistryIT {
         try {
             for (int port : Ports.free(2)) {
                 var node = TestActorSystems.start("Order_Service", url, """
+                        actd.session-timeout = 60s
                         pekko.discovery.method = actd
                         pekko.management.http { hostname = 127.0.0.1, port = %d }
                         pekko.management.cluster.bootstrap {

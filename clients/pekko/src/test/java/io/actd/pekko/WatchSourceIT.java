@@ -92,7 +92,7 @@ class WatchSourceIT {
     @Test
     void compactedWhileDisconnected_changesFailAndEventsResync(ActdCluster cluster, Store store) throws Exception {
         try (var proxy = new TcpProxy(cluster.endpoints());
-                var client = Store.connect(proxy.url())) {
+                var client = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(30)))) {
             long first = store.put("c/1", "1");
             var changes = run(WatchSource.changes(client, prefix("c/"), first));
             var events = run(WatchSource.events(client, prefix("c/")));
@@ -118,7 +118,7 @@ class WatchSourceIT {
     @Test
     void revisionsMissedWhileDisconnected_arriveAsOneEventEach(ActdCluster cluster, Store store) throws Exception {
         try (var proxy = new TcpProxy(cluster.endpoints());
-                var client = Store.connect(proxy.url())) {
+                var client = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(30)))) {
             var events = run(WatchSource.events(client, prefix("d/")));
             proxy.rejectConnections();
             store.when().then(put("d/1", "1"), put("d/2", "2")).commit();

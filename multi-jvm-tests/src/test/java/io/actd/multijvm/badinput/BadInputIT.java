@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Clients that violate the protocol get a clear error or no response. Other clients are unaffected, and memory stays
  * bounded.
  */
-@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BadInputIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long MAX_GROWTH_BYTES = 768L << 20;

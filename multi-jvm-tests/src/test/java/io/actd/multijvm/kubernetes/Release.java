@@ -140,6 +140,10 @@ final class Release implements AutoCloseable {
                 "127.0.0.1",
                 "KUBERNETES_SERVICE_PORT",
                 String.valueOf(api.port()),
+                "ETCDCTL_DIAL_TIMEOUT",
+                "30s",
+                "ETCDCTL_COMMAND_TIMEOUT",
+                "60s",
                 "ACTD_JAVA_OPTS",
                 "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts"));
         var started = new LocalPod(

@@ -296,7 +296,10 @@ class DnsProgramsTest {
     }
 
     private static String dig(int port, String... arguments) throws IOException {
-        return run("dig", Stream.concat(Stream.of("@127.0.0.1", "-p", Integer.toString(port)), Stream.of(arguments)));
+        return run(
+                "dig",
+                Stream.concat(
+                        Stream.of("@127.0.0.1", "+timeout=30", "-p", Integer.toString(port)), Stream.of(arguments)));
     }
 
     private static String run(String program, Stream<String> arguments) throws IOException {

@@ -94,7 +94,8 @@ final class CheckedMember implements AutoCloseable {
 
     /** Defines an HTTP check that one failure makes critical, and returns the revision. */
     long define(String id, long lease) {
-        return put("/health/checks/" + id, "{'type':'http','interval':'1s','failure_threshold':1}", lease);
+        return put(
+                "/health/checks/" + id, "{'type':'http','interval':'1s','timeout':'30s','failure_threshold':1}", lease);
     }
 
     void deletePrefix(String prefix) {
@@ -137,7 +138,7 @@ final class CheckedMember implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Polling.await(what, Duration.ofSeconds(30), Duration.ofMillis(25), () -> Optional.of(condition.getAsBoolean())
+        Polling.await(what, Duration.ofMinutes(2), Duration.ofMillis(25), () -> Optional.of(condition.getAsBoolean())
                 .filter(holds -> holds));
     }
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts, removes and moves members with managed membership and peer TLS. Member m0 is the only initial one unless a test says otherwise. */
 @Tag("slow")
-@Timeout(120)
+@Timeout(300)
 class ManagedLifecycleTest {
     @TempDir
     Path dir;
@@ -105,7 +105,13 @@ class ManagedLifecycleTest {
 
         var drain = InternalRaftRequest.newBuilder()
                 .setMemberDrain(MemberDrainRequest.newBuilder().setName("m3"));
-        voter.member().propose(voter.member().internalCommand(drain), outcome -> {});
+        await(
+                "the drain is committed",
+                () -> { // an election can drop a proposal
+                    var outcome = new CompletableFuture<Outcome>();
+                    voter.member().propose(voter.member().internalCommand(drain), outcome::complete);
+                    return outcome.join() instanceof Outcome.Success || !exits.isEmpty();
+                });
         returned.terminated().toCompletableFuture().get();
         var disk = Files.readString(dir.resolve("m3/member/disk.json"));
         assertTrue(

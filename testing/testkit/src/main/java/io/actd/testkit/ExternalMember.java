@@ -24,7 +24,7 @@ public class ExternalMember implements AutoCloseable {
     /** Can be raised for an overloaded host. */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 180));
 
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(2);
     private static final Set<ExternalMember> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -42,7 +43,9 @@ public final class TcpProxy implements AutoCloseable {
         while (true) {
             try {
                 var client = serverSocket.accept();
+                sockets.add(client); // before the check, so that a concurrent rejectConnections cannot miss it
                 if (rejecting) {
+                    sockets.remove(client);
                     client.close();
                     continue;
                 }
@@ -54,7 +57,6 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private void connect(Socket client) throws IOException {
-        sockets.add(client);
         try {
             var server = new Socket(target.getHost(), target.getPort());
             sockets.add(server);
@@ -94,8 +96,11 @@ public final class TcpProxy implements AutoCloseable {
 
     /** Closes all connections; new ones are still accepted. */
     public void disconnect() throws IOException {
-        for (var socket : sockets) socket.close();
-        sockets.clear();
+        // A copy, because a client may reconnect meanwhile.
+        for (var socket : List.copyOf(sockets)) {
+            sockets.remove(socket);
+            socket.close();
+        }
     }
 
     /** Closes all connections, and closes new ones as soon as they are accepted. */

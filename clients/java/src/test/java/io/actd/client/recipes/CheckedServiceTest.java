@@ -21,7 +21,7 @@ class CheckedServiceTest {
     void instanceWithAHealthCheck_isInTheRegistryWhileItPasses(@TempDir Path dir) throws Exception {
         var flags = Map.of("health-check-networks", "127.0.0.1/32");
         try (var server = ServerUnderTest.ACTD.start(dir, "http://127.0.0.1:" + Ports.free(), flags);
-                var store = Store.connect(server.url());
+                var store = Store.connect(ServerUnderTest.settings(server.url()));
                 var registry = new ServiceRegistry(store, LONG)) {
             try (var instance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
                 var address = "127.0.0.1:" + instance.getLocalPort();

@@ -11,6 +11,7 @@ import io.actd.client.Bytes;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.ServerTest;
+import io.actd.client.ServerUnderTest;
 import io.actd.client.Session;
 import io.actd.client.Settings;
 import io.actd.client.Store;
@@ -347,7 +348,7 @@ class RecipesTest extends ServerTest {
 
     @Test
     void clientClosed_cacheIsStaleAndLeadershipIsLost() throws Exception {
-        var other = Store.connect(server.url());
+        var other = Store.connect(ServerUnderTest.settings(server.url()));
         var cache = new TreeCache(other, prefix("closed/"));
         var latch = new LeaderLatch(other, "closed-latch", "one", Duration.ofSeconds(5));
         latch.await();
@@ -361,7 +362,7 @@ class RecipesTest extends ServerTest {
 
     @Test
     void clientClosed_awaitThrowsSessionLost() throws Exception {
-        var other = Store.connect(server.url());
+        var other = Store.connect(ServerUnderTest.settings(server.url()));
         try (var leader = new LeaderLatch(store, "lost-latch", "one", Duration.ofSeconds(5))) {
             leader.await();
             try (var latch = new LeaderLatch(other, "lost-latch", "two", Duration.ofSeconds(5))) {
@@ -464,7 +465,7 @@ class RecipesTest extends ServerTest {
         store.put("tree/2", "2");
         var received = new LinkedBlockingQueue<String>();
         try (var proxy = new TcpProxy(server.url());
-                var other = Store.connect(proxy.url());
+                var other = Store.connect(ServerUnderTest.settings(proxy.url()));
                 var cache = new TreeCache(other, prefix("tree/"))) {
             cache.onChange(change -> {
                 throw new IllegalStateException("a failing listener must not affect the others");
@@ -487,7 +488,7 @@ class RecipesTest extends ServerTest {
 
     @Test
     void registeredAddress_isListedUntilClosed() throws Exception {
-        try (var registry = new ServiceRegistry(store, Duration.ofSeconds(5))) {
+        try (var registry = new ServiceRegistry(store, LONG)) {
             var changed = new LinkedBlockingQueue<Boolean>();
             registry.onChange("billing", () -> changed.add(true));
             try (var one = registry.register("billing", "10.0.0.1:80");

@@ -7,7 +7,6 @@ import io.actd.client.AccessDeniedException;
 import io.actd.client.AuthAdmin;
 import io.actd.client.Keys;
 import io.actd.client.ServerUnderTest;
-import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
@@ -34,7 +33,7 @@ class ServiceRegistryTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         server = ServerUnderTest.ACTD.start(dir, "http://127.0.0.1:" + Ports.free(), Map.of("bcrypt-cost", "4"));
-        try (var store = Store.connect(server.url())) {
+        try (var store = Store.connect(ServerUnderTest.settings(server.url()))) {
             for (var name : List.of("root", "app")) {
                 store.auth().addUser(name, "p");
                 store.auth().addRole(name);
@@ -43,7 +42,7 @@ class ServiceRegistryTest {
             store.auth().grantPermission("app", WEB, AuthAdmin.Access.READWRITE);
             store.auth().enable();
         }
-        root = Store.connect(Settings.of(server.url()).withLogin("root", "p"));
+        root = Store.connect(ServerUnderTest.settings(server.url()).withLogin("root", "p"));
     }
 
     @AfterAll
@@ -54,7 +53,7 @@ class ServiceRegistryTest {
 
     @Test
     void permissionForOneService_sufficesForItAndNoOther() {
-        try (var store = Store.connect(Settings.of(server.url()).withLogin("app", "p"));
+        try (var store = Store.connect(ServerUnderTest.settings(server.url()).withLogin("app", "p"));
                 var registry = new ServiceRegistry(store, LONG);
                 var own = registry.register("web", "a:1")) {
             assertEquals(List.of("a:1"), registry.addresses("web"));
@@ -66,7 +65,7 @@ class ServiceRegistryTest {
     @Test
     void watchLosesItsPermission_lookupsFailUntilItIsGrantedAgain() throws Exception {
         try (var proxy = new TcpProxy(server.url());
-                var store = Store.connect(Settings.of(proxy.url()).withLogin("app", "p"));
+                var store = Store.connect(ServerUnderTest.settings(proxy.url()).withLogin("app", "p"));
                 var registry = new ServiceRegistry(store, LONG)) {
             assertEquals(List.of(), registry.addresses("web"));
             root.auth().revokePermission("app", WEB);
