@@ -47,8 +47,9 @@ class ReplicaApiTest {
                 .setIsLearner(true)
                 .build();
         var added = server.call("etcdserverpb.Cluster/MemberAdd", add, MemberAddResponse.getDefaultInstance());
+        // Paused, or the leader would remove the learner, which never starts.
         var enable = ManagedUpdate.newBuilder()
-                .setEnable(MembershipSettings.newBuilder().setVoters(3));
+                .setEnable(MembershipSettings.newBuilder().setVoters(3).setPaused(true));
         var enabled = new CompletableFuture<Outcome>();
         replica.propose(
                 replica.internalCommand(InternalRaftRequest.newBuilder().setManagedUpdate(enable)), enabled::complete);
