@@ -109,6 +109,16 @@ public final class Bench implements Callable<Integer> {
             description = "with --managed: the sizes of the store for repair (default: 0,256)")
     private List<Integer> storeMib = List.of(0, 256);
 
+    @Option(
+            names = "--memory",
+            paramLabel = "MINUTES",
+            description =
+                    "instead run three members of actd in cgroups under steady load (needs root); fails if one exits or its memory still grows at the end. Warm-up takes up to an hour, so use 120")
+    private Optional<Integer> memoryMinutes = Optional.empty();
+
+    @Option(names = "--limit-mib", description = "with --memory: the limit of each cgroup (default: ${DEFAULT-VALUE})")
+    private int limitMib = 384;
+
     private final PrintStream out = System.out;
 
     /** Runs the benchmark; see {@code --help}. */
@@ -123,6 +133,8 @@ public final class Bench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         var workDir = Files.createTempDirectory("actd-bench");
+        if (memoryMinutes.isPresent())
+            return new MemoryBenchmark(memoryMinutes.get(), limitMib, out).run(actd, flags, workDir) ? 0 : 1;
         ServerUnderTest.Starter startActd =
                 size -> new ServerUnderTest("actd", size, 23790, usesTls(), workDir).start(actd, flags);
         ServerUnderTest.Starter startEtcd =

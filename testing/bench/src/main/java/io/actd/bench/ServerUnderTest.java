@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -57,17 +58,24 @@ final class ServerUnderTest implements AutoCloseable {
 
     /** Starts the members with additional flags, waits until all serve, and reports the time that this took. */
     ServerUnderTest start(String command, List<String> flags) throws IOException, InterruptedException {
+        return start(member -> List.of(command), flags);
+    }
+
+    /** Like {@link #start(String, List)}, with a command line for each member's index. */
+    ServerUnderTest start(IntFunction<List<String>> command, List<String> flags)
+            throws IOException, InterruptedException {
         var cluster = clientPorts.stream()
                 .map(port -> name + port + "=" + url(port + 1))
                 .collect(Collectors.joining(","));
-        var common = new ArrayList<>(List.of(command, "--quota-backend-bytes=8000000000", "--log-level=error"));
+        var common = new ArrayList<>(List.of("--quota-backend-bytes=8000000000", "--log-level=error"));
         if (tls) common.addAll(Certificates.mutual(workDir));
         else acceptsPut(clientPorts.getFirst()); // fails, but loads the client's classes before the measurement
         long startNanos = System.nanoTime();
         for (int port : clientPorts) {
             var member = MemberFlags.of(name + port, dataDir.resolve("data" + port), url(port), url(port + 1), cluster);
             if (MemberFlags.isManaged(flags)) member.remove("initial-cluster");
-            var line = new ArrayList<>(common);
+            var line = new ArrayList<>(command.apply(clientPorts.indexOf(port)));
+            line.addAll(common);
             line.addAll(MemberFlags.arguments(member));
             line.addAll(flags);
             processes.add(new ExternalMember(line, Map.of(), workDir.resolve(name + port + ".log")));
