@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -56,6 +57,14 @@ class MacOsScriptsTest {
         assertTrue(output.contains("io.actd.node.aot.TrainingRun"), output);
         assertTrue(output.contains(" -Xmx3072m "), output);
         assertFalse(output.contains("TrimNativeHeap"), output);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 100", "320, 128", "384, 128", "448, 192", "600, 300"})
+    void littleMemory_heapLeavesRoomForTheRestOfTheJvm(long memoryMib, int heapMib) throws Exception {
+        program("programs/sysctl", "echo " + (memoryMib << 20));
+        var output = onMacOs("sh bin/actd");
+        assertTrue(output.contains(" -Xmx" + heapMib + "m "), output);
     }
 
     @ParameterizedTest
