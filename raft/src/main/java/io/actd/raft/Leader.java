@@ -408,6 +408,11 @@ final class Leader implements Role {
     }
 
     @Override
+    public boolean mayNeedSnapshot(long peer) {
+        return replication.mayNeedSnapshot(peer);
+    }
+
+    @Override
     public void onLogRead(Event.LogRead read) {
         replication.onLogRead(read);
     }

@@ -40,6 +40,9 @@ final class Progress {
     /** Entries for this peer are being read from disk. */
     private boolean reading;
 
+    /** The WAL had the entries that this peer last needed, and has retained the later ones since. */
+    private boolean retainedInWal;
+
     /** [volatile] the commit index in the last append message sent. */
     private long sentCommitIndex;
 
@@ -95,6 +98,7 @@ final class Progress {
     }
 
     void resetActivity() {
+        retainedInWal &= recentlyActive;
         previouslyActive = recentlyActive;
         recentlyActive = false;
     }
@@ -140,8 +144,14 @@ final class Progress {
         return begins;
     }
 
-    void endReading() {
+    void endReading(boolean found) {
         reading = false;
+        retainedInWal = found;
+    }
+
+    /** True unless the entries that the peer needs are known to be in the WAL, or in memory, which has those after {@code logStartIndex}. */
+    boolean mayNeedSnapshot(long logStartIndex) {
+        return mode == Mode.SNAPSHOT || (matchIndex < logStartIndex && !retainedInWal);
     }
 
     /** Allows another probe after the peer has responded, in case the last one was lost. */

@@ -219,4 +219,9 @@ public final class Raft {
     public OptionalLong matchIndex(long member) {
         return role.matchIndex(member);
     }
+
+    /** True if this member leads, and an entry that it appends now may reach {@code peer} only as part of a snapshot. */
+    public boolean mayNeedSnapshot(long peer) {
+        return role.mayNeedSnapshot(peer);
+    }
 }

@@ -123,7 +123,7 @@ final class Replication {
         if (progress == null) {
             return;
         }
-        progress.endReading();
+        progress.endReading(!read.entries().isEmpty());
         if (progress.mode() == Progress.Mode.SNAPSHOT) {
             return;
         }
@@ -231,6 +231,11 @@ final class Replication {
         if (progress != null && progress.mode() == Progress.Mode.REPLICATE) {
             progress.becomeProbe();
         }
+    }
+
+    boolean mayNeedSnapshot(long peer) {
+        Progress progress = peers.get(peer);
+        return progress != null && progress.mayNeedSnapshot(state.log().start().index());
     }
 
     /** True if a snapshot is being sent to the peer, so that it will not catch up soon. */

@@ -86,6 +86,11 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
         return Long.MAX_VALUE;
     }
 
+    /** See {@link Raft#mayNeedSnapshot}. */
+    default boolean mayNeedSnapshot(long peer) {
+        return false;
+    }
+
     /** Called after a snapshot is installed, which a follower acknowledges to its leader. */
     default void onSnapshotInstalled() {}
 

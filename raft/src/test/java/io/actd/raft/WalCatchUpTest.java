@@ -3,6 +3,7 @@ package io.actd.raft;
 import static io.actd.raft.SingleNodeFixture.entries;
 import static io.actd.raft.SingleNodeFixture.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.raft.Effect.ReadLog;
@@ -114,6 +115,20 @@ class WalCatchUpTest {
         node.on(read(3, 4)); // the remaining entries are in memory
         assertEquals(List.of(5L, 6L), indices(node.lastSent(AppendEntries.class)));
         assertTrue(node.seen(Effect.SendSnapshot.class).isEmpty());
+    }
+
+    @Test
+    void peerBehindMemory_mayNeedSnapshotUnlessItIsServedFromWal() {
+        var node = leader(0);
+        node.receive(node.ack(3, 1));
+        assertFalse(node.raft.mayNeedSnapshot(2));
+        assertTrue(node.raft.mayNeedSnapshot(3));
+
+        node.on(read(2, 2));
+        assertFalse(node.raft.mayNeedSnapshot(3));
+
+        for (int i = 0; i < 100; i++) node.on(new Event.Tick()).receive(node.ack(2, 6));
+        assertTrue(node.raft.mayNeedSnapshot(3), "the WAL retains nothing for a silent peer");
     }
 
     @Test

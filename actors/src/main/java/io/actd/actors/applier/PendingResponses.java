@@ -30,6 +30,9 @@ public final class PendingResponses {
         /** Term in which the command was submitted to the Raft core, 0 if it is not currently submitted. */
         volatile long term;
 
+        /** An installed snapshot may contain the command's effect. */
+        volatile boolean mayBeApplied;
+
         PendingRequest(
                 ResponseCallback callback, long receivedNanos, long heldBytes, @Nullable CommandPayload command) {
             this.callback = callback;
@@ -120,7 +123,7 @@ public final class PendingResponses {
     public List<CommandPayload> takeLostBefore(long term) {
         var lost = new TreeMap<Long, CommandPayload>();
         byRequestId.forEach((requestId, pending) -> {
-            if (pending.command == null || pending.term == 0 || pending.term >= term) return;
+            if (pending.command == null || pending.mayBeApplied || pending.term == 0 || pending.term >= term) return;
             pending.term = 0;
             lost.put(requestId, pending.command);
         });
@@ -128,13 +131,13 @@ public final class PendingResponses {
     }
 
     /**
-     * Prevents retries of the commands submitted up to {@code term}, because an installed snapshot may contain their
-     * effects.
+     * Keeps the commands submitted up to {@code term} from being proposed to a later leader, because an installed snapshot may contain
+     * their effects. They can still be resent to the same leader, which drops duplicates.
      */
     public void disableRetriesUpTo(long term) {
-        byRequestId.replaceAll((requestId, pending) -> pending.term == 0 || pending.term > term
-                ? pending
-                : new PendingRequest(pending.callback, pending.receivedNanos, pending.heldBytes, null));
+        for (var pending : byRequestId.values()) {
+            if (pending.term != 0 && pending.term <= term) pending.mayBeApplied = true;
+        }
     }
 
     /**

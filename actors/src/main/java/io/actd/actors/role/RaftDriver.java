@@ -37,6 +37,7 @@ final class RaftDriver {
     private final StatusPublisher publisher;
     private final LogCompactor compactor;
     private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
+    private final HeldProposals held;
     private final LivenessAnnouncer announcer;
     private final InitialTickAdvance tickAdvance;
     private final TickCoalescer tickCoalescer;
@@ -62,6 +63,8 @@ final class RaftDriver {
         this.effects = new EffectExecutor(context, dependencies, requests, wal, applier);
         this.publisher = new StatusPublisher(dependencies.memberId(), dependencies.onStatus(), log);
         this.compactor = new LogCompactor(config, wal, environment.memory().of(Budget.LOG), log);
+        this.held = new HeldProposals(
+                dependencies.raft().maxInflightBytes(), peer -> raft().mayNeedSnapshot(peer), this::appendForwarded);
         this.announcer = new LivenessAnnouncer(dependencies);
         this.tickAdvance = InitialTickAdvance.of(dependencies, log);
         this.tickCoalescer = new TickCoalescer(environment.clock(), config.heartbeat());
@@ -122,6 +125,7 @@ final class RaftDriver {
             case RaftNode.CommitNotificationDue due -> effects.notifier().sendDue();
             case RaftNode.Tick tick -> onTick();
         }
+        held.release(); // if this member no longer leads, the core ignores them
     }
 
     /** Runs one event through the core; does nothing for null. */
@@ -187,6 +191,12 @@ final class RaftDriver {
     }
 
     private void submitForwarded(Message.ForwardedProposal proposal) {
+        // The cluster may need a membership change, whether or not its proposer ever catches up.
+        if (proposal.type() == Entry.Type.CONF_CHANGE) appendForwarded(proposal);
+        else held.submit(proposal, dependencies.environment().clock().nanoTime());
+    }
+
+    private void appendForwarded(Message.ForwardedProposal proposal) {
         feed(new Event.Receive(proposal));
         if (status().isLeader()) {
             effects.notifier()
@@ -298,5 +308,7 @@ final class RaftDriver {
         announcer.tick(status(), raft().membership());
         submitNextConfChange();
         requests.expire(status(), raft().membership());
+        held.expire(dependencies.environment().clock().nanoTime()
+                - dependencies.config().requestTimeout().toNanos());
     }
 }

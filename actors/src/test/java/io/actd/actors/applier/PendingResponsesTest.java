@@ -80,12 +80,13 @@ class PendingResponsesTest {
 
     /** The snapshot may contain the effect of such a command, so a retry would apply it twice. */
     @Test
-    void proposedBeforeSnapshotInstall_isNeverRetried() {
+    void proposedBeforeSnapshotInstall_isResentOnlyInItsTerm() {
         proposed(1, 5);
-        proposed(2, 6);
+        var resent = proposed(2, 6);
         var later = proposed(3, 7);
         pending.disableRetriesUpTo(6);
         assertEquals(List.of(later), pending.takeLostBefore(9));
+        assertEquals(resent, pending.retryableCommand(6, 2));
         assertEquals(3, pending.size());
     }
 }

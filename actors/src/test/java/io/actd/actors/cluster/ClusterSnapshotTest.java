@@ -17,8 +17,11 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Message;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,7 +57,7 @@ class ClusterSnapshotTest {
             if (dropped && heartbeat) heartbeats.incrementAndGet();
             return dropped;
         });
-        TestCluster.await("disconnected", () -> heartbeats.get() > 25);
+        TestCluster.await("disconnected", () -> heartbeats.get() > 2 * cluster.electionTicks() + 5);
     }
 
     /** Writes in batches that are shorter than a segment of the log. */
@@ -350,8 +353,6 @@ class ClusterSnapshotTest {
             leaveBehind(cluster, follower);
             for (int i = 0; i < 20; i++) ok(leader.put("watched", "missed " + i));
             heal(cluster);
-            // A put that the snapshot already contains would time out, because this member never applies its entry.
-            assertEquals("missed 19", follower.valueOf("watched"));
             ok(follower.put("watched", "after"));
             TestCluster.await("all events", () -> watch.size() >= 21);
             var expected = LongStream.range(0, 20).mapToObj(i -> "missed " + i).toList();
@@ -361,5 +362,42 @@ class ClusterSnapshotTest {
             assertTrue(ofTheFuture.isEmpty());
             assertTrue(chunks.get() > 0);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void writeThroughFollowerThatNeedsSnapshot_isAppliedOnceAndAnswered(boolean lostUntilInstalled) {
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
+            var follower = cluster.follower();
+            leaveBehind(cluster, follower);
+            var forwarded = new AtomicBoolean();
+            // The leader sends no snapshot to a peer that does not respond.
+            cluster.network.drop(message -> {
+                if (message.from() != follower.id) return false;
+                if (isProposal(message)) forwarded.set(true);
+                return lostUntilInstalled || !isProposal(message);
+            });
+            var leader = cluster.leader();
+            long index = follower.api().state().appliedIndex();
+
+            var put = follower.put("once", "v");
+            TestCluster.await("forwarded", forwarded::get);
+            leader.awaitShortLog(); // a snapshot contains only what is flushed
+            countChunks(
+                    cluster,
+                    message -> isProposal(message) && follower.api().state().appliedIndex() == index);
+
+            long revision = ok(PutResponse.class, put).getHeader().getRevision();
+            var stored = ok(RangeResponse.class, leader.get("once")).getKvs(0);
+            assertEquals(revision, stored.getModRevision());
+            assertEquals(1, stored.getVersion());
+            assertTrue(chunks.get() > 0);
+        }
+    }
+
+    private static boolean isProposal(PeerMessage message) {
+        return message instanceof PeerMessage.RepeatedProposal
+                || message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal);
     }
 }

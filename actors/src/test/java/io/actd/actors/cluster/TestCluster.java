@@ -273,6 +273,11 @@ final class TestCluster implements AutoCloseable {
         return up().stream().filter(m -> m != one).toList();
     }
 
+    /** The heartbeats in one election timeout. */
+    long electionTicks() {
+        return electionTimeout.dividedBy(HEARTBEAT);
+    }
+
     void isolate(TestMember one) {
         network.isolate(one.id);
     }
