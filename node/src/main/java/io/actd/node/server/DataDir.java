@@ -7,6 +7,7 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Platform;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
@@ -60,13 +61,13 @@ final class DataDir {
         }
     }
 
-    /** Creates the directory with mode 0700 if it is missing. Warns about wider permissions and unknown files. */
+    /** Durably creates the directory with mode 0700 if it is missing. Warns about wider permissions and unknown files. */
     static void prepare(Path dataDir) throws StartupException {
         try {
             if (Files.isDirectory(dataDir)) {
                 inspect(dataDir);
             } else {
-                Files.createDirectories(dataDir, Platform.ownerOnlyDirectory());
+                new SystemDisk().createDirectories(dataDir);
             }
         } catch (IOException e) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);

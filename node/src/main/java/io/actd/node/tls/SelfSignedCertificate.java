@@ -2,6 +2,7 @@ package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
 import io.actd.persistence.environment.Platform;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -43,7 +45,7 @@ public final class SelfSignedCertificate {
     private SelfSignedCertificate() {}
 
     /**
-     * Returns the certificate and key files in the directory, generating them if they are missing or expired.
+     * Returns the certificate and key files in the directory, generating them if they are missing, empty or expired.
      *
      * @param hosts the DNS names and IP addresses of the certificate
      * @param years its validity period
@@ -52,11 +54,12 @@ public final class SelfSignedCertificate {
     public static TlsSettings.KeyFiles loadOrCreate(Path directory, Collection<String> hosts, int years)
             throws TlsException {
         var files = new TlsSettings.KeyFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
-        if (Files.exists(files.certificate()) && Files.exists(files.key()) && isValid(files)) return files;
+        if (hasContent(files.certificate()) && hasContent(files.key()) && isValid(files)) return files;
         try {
             Files.createDirectories(directory, Platform.ownerOnlyDirectory());
             var keys = generateKeys();
-            // The certificate is written last, so an interrupted first start leaves no certificate without its key.
+            // The certificate is written last, so an interrupted start leaves no certificate without its key.
+            Files.deleteIfExists(files.certificate());
             write(files.key(), new JcaPKCS8Generator(keys.getPrivate(), null));
             write(files.certificate(), certificate(keys, hosts, years));
             return files;
@@ -70,6 +73,10 @@ public final class SelfSignedCertificate {
         var generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         return generator.generateKeyPair();
+    }
+
+    private static boolean hasContent(Path file) {
+        return file.toFile().length() > 0;
     }
 
     private static boolean isValid(TlsSettings.KeyFiles files) throws TlsException {
@@ -113,7 +120,8 @@ public final class SelfSignedCertificate {
         var temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(temporary);
         Files.createFile(temporary, Platform.ownerOnlyFile());
-        Files.write(temporary, text.toString().getBytes(StandardCharsets.US_ASCII));
+        Files.write(temporary, text.toString().getBytes(StandardCharsets.US_ASCII), StandardOpenOption.SYNC);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        new SystemDisk().syncDirectory(file.resolveSibling("."));
     }
 }

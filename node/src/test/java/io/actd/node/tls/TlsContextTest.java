@@ -1,5 +1,6 @@
 package io.actd.node.tls;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -338,6 +339,17 @@ class TlsContextTest {
         assertEquals(
                 "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
                 client.getSession().getCipherSuite());
+    }
+
+    @Test
+    void selfSignedFileLeftEmptyByPowerLoss_isGeneratedAgain() throws Exception {
+        var fixtures = directory.resolve("interrupted");
+        var files = SelfSignedCertificate.loadOrCreate(fixtures, List.of("127.0.0.1"), 1);
+        for (var file : List.of(files.certificate(), files.key())) {
+            Files.write(file, new byte[0]);
+            assertDoesNotThrow(
+                    () -> KeyMaterial.read(SelfSignedCertificate.loadOrCreate(fixtures, List.of("127.0.0.1"), 1)));
+        }
     }
 
     @Test

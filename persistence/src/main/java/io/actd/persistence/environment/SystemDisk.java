@@ -36,7 +36,7 @@ public final class SystemDisk implements Disk {
         for (Path d = directory.toAbsolutePath().normalize(); d != null && !Files.isDirectory(d); d = d.getParent())
             missing.push(d);
         for (var d : missing) {
-            Files.createDirectory(d, Platform.ownerOnlyDirectory());
+            Files.createDirectories(d, Platform.ownerOnlyDirectory()); // another member may create it too
             var parent = d.getParent();
             if (parent != null) syncDirectory(parent);
         }

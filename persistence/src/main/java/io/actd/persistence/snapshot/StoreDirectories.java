@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 public final class StoreDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
     private static final String INITIAL_NAME = "db";
+
+    /** An empty directory that exists while the initial store is being created. */
+    private static final String CREATING = "db.creating";
+
     // The names sort in the order of their index, with INITIAL_NAME first.
     private static final Pattern NAME = Pattern.compile("db(-[0-9a-f]{16})?");
 
@@ -52,6 +56,8 @@ public final class StoreDirectories {
      */
     public OpenStore openFor(WalRecovery wal) {
         var names = names();
+        boolean walIsComplete = wal.snapshot().index() == 0;
+        if (walIsComplete && names.equals(List.of(INITIAL_NAME))) return openOrCreateInitial();
         UncheckedIOException unreadable = null;
         for (var name : names.reversed()) {
             OpenStore store = null;
@@ -71,6 +77,24 @@ public final class StoreDirectories {
         }
         if (unreadable != null) throw unreadable;
         return open(names.getFirst());
+    }
+
+    /** A storage engine cannot open a database whose creation a power loss has interrupted, and cannot tell it from a corrupt one. */
+    private OpenStore openOrCreateInitial() {
+        var disk = environment.disk();
+        var marker = parent.resolve(CREATING);
+        OpenStore store = null;
+        try {
+            if (disk.exists(marker)) delete(INITIAL_NAME);
+            else if (!disk.exists(parent.resolve(INITIAL_NAME))) disk.createDirectories(marker);
+            store = open(INITIAL_NAME);
+            disk.delete(marker);
+            disk.syncDirectory(parent);
+            return store;
+        } catch (IOException e) {
+            if (store != null) store.backend().close();
+            throw failed("create a store in", parent, e);
+        }
     }
 
     /** Returns whether the WAL can continue from the last entry applied to the store. */

@@ -3,10 +3,12 @@ package io.actd.persistence.snapshot;
 import static io.actd.persistence.snapshot.SampleStores.CLUSTER;
 import static io.actd.persistence.snapshot.SampleStores.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.SplitBackend;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
@@ -25,7 +27,9 @@ import io.actd.raft.HardState;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The power fails while a snapshot is received and installed. The next start finds either the old store with the old
@@ -207,5 +212,37 @@ class StoreDirectoriesTest {
             }
         }
         assertEquals(List.of(StoreDirectories.nameOf(100)), real.disk().list(snap));
+    }
+
+    /** LevelDB points CURRENT to the first manifest of a database without syncing that manifest. */
+    @ParameterizedTest
+    @ValueSource(strings = {".", SplitBackend.REVISIONS})
+    void powerLostWhileFirstStoreIsCreated_itIsCreatedAgainButNotOnceUsed(String database, @TempDir Path snap)
+            throws IOException {
+        var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
+        BackendFactory interrupted = (directory, unused) -> {
+            BackendFactory.NATIVE.open(directory, real).close();
+            throw new FailpointException("power loss");
+        };
+        var realStores = new StoreDirectories(BackendFactory.NATIVE, real, snap);
+        try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
+            assertThrows(FailpointException.class, () -> new StoreDirectories(interrupted, real, snap)
+                    .openFor(wal.recovered()));
+            emptyManifests(snap.resolve("db").resolve(database));
+
+            try (var backend = realStores.openFor(wal.recovered()).backend()) {
+                fill(backend, 40, 2);
+            }
+            assertEquals(List.of("db"), real.disk().list(snap));
+
+            emptyManifests(snap.resolve("db").resolve(database));
+            assertThrows(UncheckedIOException.class, () -> realStores.openFor(wal.recovered()));
+        }
+    }
+
+    private static void emptyManifests(Path database) throws IOException {
+        for (var name : new SystemDisk().list(database)) {
+            if (name.startsWith("MANIFEST")) Files.write(database.resolve(name), new byte[0]);
+        }
     }
 }
