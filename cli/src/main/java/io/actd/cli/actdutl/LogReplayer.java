@@ -50,7 +50,6 @@ final class LogReplayer {
                         + PointInTime.text(target.snapshot().time()));
                 return new ChangeReplayer(target).addTo(snapshot, store, revision);
             }
-            snapshot.file().read(BoltSnapshot.VERSION_BUCKET, (key, value) -> store.put(Bucket.CLUSTER, key, value));
             store.finish(); // writes the applied index
             return new LogReplayer(target, store.flush()).replay();
         };

@@ -5,6 +5,7 @@ import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
+import io.actd.persistence.snapshot.BoltSnapshot;
 import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
@@ -58,9 +59,10 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         var revision = new long[] {1};
         try (var snapshot = StoreFile.open(file);
                 var store = target.newStore()) {
+            var records = BoltSnapshot.withFeatureLevel(snapshot.file(), store::put);
             snapshot.read("restoring", (bucket, key, value) -> {
                 revision[0] = Math.max(revision[0], revision(bucket, key, value));
-                store.put(bucket, key, value);
+                records.put(bucket, key, value);
             });
             revision[0] = laterChanges.addTo(snapshot, store, revision[0]);
             long replayedIndex = ConsistentIndex.read(store.flush()).index(); // 0 if no log was replayed

@@ -7,10 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.cli.common.CommandRunner;
 import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.snapshot.BoltSnapshot;
+import io.actd.persistence.state.CommandPayload;
 import io.actd.persistence.state.ConsistentIndex;
+import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
+import io.actd.raft.Entry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -173,6 +184,44 @@ class ActdutlTest {
         assertFails(1, "corrupt at page 2: the file ends here", restore("--skip-hash-check"));
         Files.writeString(snapshot, "something else");
         assertFails(1, "not a file of bbolt", restore("--skip-hash-check"));
+        assertEquals(List.of("s.db"), List.copyOf(files()));
+    }
+
+    private void saveSnapshotAt(ServerVersion version, Path store) throws IOException {
+        var environment = DataDirBuilder.ENVIRONMENT;
+        var backend = new BufferedBackend(BackendFactory.NATIVE.open(store, environment), environment.failpoints());
+        var options = new StateMachine.Options(0, 2, 1, version);
+        try (var state =
+                StateMachine.open(backend, environment, options, revision -> ResponseHeader.getDefaultInstance())) {
+            var command = InternalRaftRequest.newBuilder()
+                    .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version.toString()));
+            state.apply(new Entry(1, 1, Entry.Type.NORMAL, CommandPayload.of(command.build())));
+            Objects.requireNonNull(state.beginFlush()).run();
+            try (var chunks = BoltSnapshot.of(state);
+                    var out = Files.newOutputStream(snapshot)) {
+                for (var chunk = chunks.next(); chunk != null; chunk = chunks.next()) out.write(chunk.bytes());
+            }
+        }
+    }
+
+    @Test
+    void snapshotOfActd_restoresItsFeatureLevel(@TempDir Path store) throws IOException {
+        var version = ServerVersion.of(Feature.TENANT_QUOTAS);
+        saveSnapshotAt(version, store);
+        assertEquals(0, restore().exitCode);
+        var environment = DataDirBuilder.ENVIRONMENT;
+        try (var restored = BackendFactory.NATIVE.open(directory.resolve("new/member/snap/db"), environment)) {
+            var backend = new BufferedBackend(restored, environment.failpoints());
+            assertEquals(
+                    version, ClusterTable.load(backend, ServerVersion.CURRENT).version());
+        }
+    }
+
+    @Test
+    void snapshotOfLaterRelease_isNotRestored(@TempDir Path store) throws IOException {
+        saveSnapshotAt(new ServerVersion(3, 7, ServerVersion.CURRENT.level() + 1, "9.0.0"), store);
+        assertFails(
+                1, "the snapshot has features that this release lacks: restore it with actd 9.0.0 or later", restore());
         assertEquals(List.of("s.db"), List.copyOf(files()));
     }
 

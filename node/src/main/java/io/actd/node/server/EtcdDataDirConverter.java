@@ -10,6 +10,7 @@ import io.actd.persistence.environment.Platform;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
+import io.actd.persistence.snapshot.BoltSnapshot;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
@@ -111,9 +112,10 @@ final class EtcdDataDirConverter {
         var data = Hashing.sha256().newHasher().putLong(wal.metadata().clusterId());
         try (var etcd = BoltFile.open(member.resolve("snap/db"));
                 var store = new StoreBuilder(environment, part.resolve("snap"), config.backend())) {
+            var records = BoltSnapshot.withFeatureLevel(etcd, store::put);
             for (var bucket : Bucket.values()) {
                 etcd.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
-                    store.put(bucket, key, value);
+                    records.put(bucket, key, value);
                     if (bucket.content() == Bucket.Content.DATA)
                         data.putBytes(key).putBytes(value);
                 });

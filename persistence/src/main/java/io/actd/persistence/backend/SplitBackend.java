@@ -116,7 +116,7 @@ public final class SplitBackend implements Backend {
         revisions.setEnabled(allowsBlobs(main.get(Bucket.CLUSTER, CLUSTER_VERSION)));
     }
 
-    /** Until a rolling upgrade is complete, the previous release must be able to open the store. A new or restored store has no feature level. */
+    /** Until a rolling upgrade is complete, the previous release must be able to open the store. A new store, or one from etcd, has no feature level. */
     private static boolean allowsBlobs(byte @Nullable [] clusterVersion) {
         if (clusterVersion == null) return true;
         var version = ServerVersion.parse(RecordCodec.text(clusterVersion));

@@ -4,10 +4,14 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.bbolt.BoltWriter;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionRecords;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.state.cluster.EtcdRecords;
+import io.actd.protocol.ServerVersion;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -16,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -149,6 +154,30 @@ public final class BoltSnapshot implements AutoCloseable {
         try (var cluster = view.scan(Bucket.CLUSTER, FIRST, null)) {
             while (cluster.next()) out.put(cluster.key(), cluster.value());
         }
+    }
+
+    /**
+     * Returns a writer for the records of a snapshot file that gives the cluster version its feature level back, if the file has one.
+     *
+     * @throws IOException if the file cannot be read, or may hold state that only a later release knows
+     */
+    public static RevisionRecords.BucketWriter withFeatureLevel(BoltFile file, RevisionRecords.BucketWriter store)
+            throws IOException {
+        var found = new AtomicReference<byte @Nullable []>();
+        file.read(VERSION_BUCKET, (key, value) -> {
+            if (EtcdRecords.isVersion(Bucket.CLUSTER, key)) found.set(value);
+        });
+        var saved = found.get();
+        if (saved == null) return store;
+        try {
+            var version = ServerVersion.parse(RecordCodec.text(saved));
+            if (version.level() > ServerVersion.CURRENT.level())
+                throw new IOException("the snapshot has features that this release lacks: restore it with actd "
+                        + version.release() + " or later");
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the cluster version of the snapshot is corrupt", e);
+        }
+        return (bucket, key, value) -> store.put(bucket, key, EtcdRecords.isVersion(bucket, key) ? saved : value);
     }
 
     /** Returns the size of the file without the checksum. */

@@ -31,8 +31,7 @@ public final class EtcdRecords {
      * version.
      */
     public static byte[] value(Backend.View store, Bucket bucket, byte[] key, byte[] value) {
-        boolean isVersion = bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
-        if (!isVersion) return value;
+        if (!isVersion(bucket, key)) return value;
         try (var records = store.scan(Bucket.CLUSTER, ClusterTable.DOWNGRADE, null)) {
             if (records.next() && Arrays.equals(records.key(), ClusterTable.DOWNGRADE)) {
                 var downgrade = MemberJson.downgrade(records.value());
@@ -40,5 +39,10 @@ public final class EtcdRecords {
             }
         }
         return RecordCodec.utf8(ServerVersion.parse(RecordCodec.text(value)).toEtcdVersion());
+    }
+
+    /** Returns whether this is the key of the cluster version. */
+    public static boolean isVersion(Bucket bucket, byte[] key) {
+        return bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
     }
 }
