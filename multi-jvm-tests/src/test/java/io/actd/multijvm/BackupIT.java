@@ -42,7 +42,7 @@ class BackupIT {
     }
 
     /** The newest revision that can be restored from the backup. */
-    private static Optional<Long> saved(Path backup) {
+    static Optional<Long> saved(Path backup) {
         var result = ExternalCommand.run(List.of("../bin/actdctl", "backup", "list", backup.toString()), Map.of(), "");
         var cells = result.out().strip().split(", ");
         return result.exitCode() == 0 && cells.length > 3 ? Optional.of(Long.parseLong(cells[3])) : Optional.empty();

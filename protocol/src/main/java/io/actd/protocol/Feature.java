@@ -20,18 +20,18 @@ public enum Feature {
      */
     EXTENSIONS(7, "0.1.0"),
     /** The results of writes are kept for longer, so that request IDs are accepted after a clock was set back. */
-    CLOCK_CORRECTIONS(8, "0.1.1"),
+    CLOCK_CORRECTIONS(8, "0.2.0"),
     /** Requests that are forwarded to the leader, and their responses, travel in batches. */
-    BATCHED_FORWARDING(9, "0.1.1"),
+    BATCHED_FORWARDING(9, "0.2.0"),
     /** Quotas of roles, and limits on the history, leases and request IDs of tenants. The entry that grants a lease identifies its client. */
-    TENANT_QUOTAS(10, "0.1.1"),
+    TENANT_QUOTAS(10, "0.2.0"),
     /** Stores keep large values in blob files. */
-    BLOB_FILES(11, "0.1.1"),
+    BLOB_FILES(11, "0.2.0"),
     /** The leader can manage the membership, and demote voters. */
-    MANAGED_MEMBERSHIP(12, "0.1.1"),
+    MANAGED_MEMBERSHIP(12, "0.2.0"),
 
     /** Members ask each other for their recent metrics and events, and forward leadership transfers. */
-    MEMBER_REPORTS(13, "0.1.1");
+    MEMBER_REPORTS(13, "0.2.0");
 
     private final int level;
     private final String since;

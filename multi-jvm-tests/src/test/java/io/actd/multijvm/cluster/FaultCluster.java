@@ -141,7 +141,7 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     public Load load() {
         Load started = Load.start(members(), processes().recorder(), SEED);
         load = started;
-        if (program == ServerUnderTest.ACTD) {
+        if (program != ServerUnderTest.ETCD) {
             started.expiringPuts();
         }
         boolean hasOwnLoad = dedicated || diskMebibytes > 0;
@@ -319,14 +319,6 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
     public void disarm(ClusterMember raisedBy) {
         Await.pollSlowly("alarm of " + raisedBy + " disarmed", TIMEOUT, () -> AdminClient.of(leader())
                 .tryDisarm(raisedBy.id()));
-    }
-
-    /** Waits until all members report this storage version, for example {@code 3.7.0}. */
-    public void awaitVersion(String version) {
-        for (ClusterMember member : members()) {
-            Await.pollSlowly(member + " speaks " + version, TIMEOUT, () -> member.status()
-                    .filter(status -> status.getStorageVersion().equals(version)));
-        }
     }
 
     /** Kills all members at once. */

@@ -134,7 +134,7 @@ public final class Load {
         start("lease holder", client, holder::holdOneLease);
     }
 
-    /** Adds a client that puts keys with a TTL, some of them sequential. Only the current build of actd supports them. */
+    /** Adds a client that puts keys with a TTL, some of them sequential. Only actd supports them. */
     public Load expiringPuts() {
         RecordingClient client = new RecordingClient(recorder.nextClient(), servers, 0, recorder);
         start("expiring writer", client, new ExpiringWriter(client)::putOne);

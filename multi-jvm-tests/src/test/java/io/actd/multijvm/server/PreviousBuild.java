@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /** An earlier version of actd. {@code scripts/build-previous-version} builds it on first use, which takes minutes. */
-final class PreviousBuild {
+public final class PreviousBuild {
     private static final int NO_SUCH_COMMIT = 3;
     private static @Nullable Path home;
 
     private PreviousBuild() {}
 
     /** The folder of the build; skips the test if this clone does not have the commit. */
-    static synchronized Path home() {
+    public static synchronized Path home() {
         if (home == null) {
             home = build();
         }
@@ -29,7 +29,8 @@ final class PreviousBuild {
                     .start();
             String printed = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int status = script.waitFor();
-            Assumptions.assumeTrue(status != NO_SUCH_COMMIT, "this clone lacks the commit of the previous version");
+            Assumptions.assumeTrue(
+                    status != NO_SUCH_COMMIT, "this clone lacks the previous release: git fetch --unshallow");
             if (status != 0) {
                 throw new IllegalStateException("scripts/build-previous-version exited with " + status);
             }

@@ -1,0 +1,144 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.PreviousBuild;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.protocol.RequestId;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.Quota;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.ExternalMember;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** This build opens the files that the server and the tools of the previous release have written. */
+@Tag("slow")
+class PreviousFilesIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String ACTDCTL = "../bin/actdctl";
+
+    @RegisterExtension
+    static final Servers SERVERS = new Servers();
+
+    private static ServerConfig killed;
+    private static Path snapshot;
+    private static Path backup;
+    private static String requestId;
+    private static long firstRevision;
+    private static List<KeyValue> keyValues;
+
+    @BeforeAll
+    static void runPreviousRelease() throws Exception {
+        var member = SERVERS.start(ServerUnderTest.PREVIOUS_ACTD);
+        var tool = PreviousBuild.home() + "/bin/actdctl";
+        var endpoints = "--endpoints=" + member.endpoint();
+        snapshot = SERVERS.newDirectory().resolve("snapshot.db");
+        backup = SERVERS.newDirectory().resolve("backup");
+        requestId = System.currentTimeMillis() + "-once";
+        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+            member.log().await("set initial cluster version", TIMEOUT);
+            firstRevision = putOnce(client);
+            var quota =
+                    Quota.newBuilder().setPrefix(EtcdClient.bytes("limited/")).setMaxKeys(1);
+            client.call(
+                    ExtensionGrpc.getQuotaSetMethod(),
+                    QuotaSetRequest.newBuilder().setQuota(quota).build());
+            client.put("deleted", "v");
+            var command = List.of(
+                    tool, endpoints, "--dial-timeout=60s", "--command-timeout=60s", "backup", "run", backup.toString());
+            try (var saving = new ExternalMember(command, Map.of(), backup.resolveSibling("log"))) {
+                awaitSaved(client.all(0).getHeader().getRevision());
+                client.put("limited/large", "v".repeat(100_000));
+                awaitSaved(client.delete("deleted").getHeader().getRevision());
+                saving.kill9();
+            }
+            run(tool, endpoints, "snapshot", "save", snapshot.toString());
+            keyValues = client.all(0).getKvsList();
+        }
+        member.kill9();
+        killed = member.config();
+    }
+
+    @Test
+    void dataDirectory_isOpened() {
+        assertHasEverything(killed.as(ServerUnderTest.ACTD));
+    }
+
+    @Test
+    void snapshot_isRestored() {
+        assertHasEverything(restore("snapshot", snapshot));
+    }
+
+    @Test
+    void continuousBackup_isVerifiedAndRestored() {
+        run(ACTDCTL, "backup", "verify", backup.toString());
+        assertHasEverything(restore("backup", backup));
+    }
+
+    private static void assertHasEverything(ServerConfig config) {
+        try (var member = SERVERS.launch(config).awaitReady();
+                var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+            member.log().await("updated cluster version", TIMEOUT);
+            assertEquals(firstRevision, putOnce(client));
+            assertEquals(keyValues, client.all(0).getKvsList());
+            assertEquals(
+                    3600,
+                    client.keepAliveOnce(client.get("once").getKvs(0).getLease())
+                            .getTTL());
+            var error = assertThrows(StatusRuntimeException.class, () -> client.put("limited/other", "v"))
+                    .toString();
+            assertTrue(error.contains("is limited to 1 key"), error);
+        }
+    }
+
+    /** Returns the revision of a put with a TTL and a request ID. */
+    private static long putOnce(EtcdClient client) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of(RequestId.HEADER, Metadata.ASCII_STRING_MARSHALLER), requestId);
+        headers.put(Metadata.Key.of("actd-ttl", Metadata.ASCII_STRING_MARSHALLER), "3600");
+        var put = PutRequest.newBuilder().setKey(EtcdClient.bytes("once")).build();
+        return client.call(KVGrpc.getPutMethod(), put, headers).getHeader().getRevision();
+    }
+
+    private static void awaitSaved(long revision) {
+        Await.pollSlowly("the backup has revision " + revision, TIMEOUT, () -> BackupIT.saved(backup)
+                .filter(saved -> saved >= revision));
+    }
+
+    private static ServerConfig restore(String kind, Path source) {
+        var config = SERVERS.configure(ServerUnderTest.ACTD);
+        run(
+                "../bin/actdutl",
+                kind,
+                "restore",
+                source.toString(),
+                "--data-dir=" + config.dataDir(),
+                "--initial-cluster=default=" + config.peerUrl(),
+                "--initial-advertise-peer-urls=" + config.peerUrl());
+        return config;
+    }
+
+    private static void run(String... command) {
+        var result = ExternalCommand.run(List.of(command), Map.of(), "");
+        assertEquals(0, result.exitCode(), result::all);
+    }
+}
