@@ -11,6 +11,7 @@ import { Maintenance } from './maintenance.js';
 import { Overview, health, memberName } from './overview.js';
 import { Services } from './services.js';
 import { Usage } from './usage.js';
+import { FallbackNotice } from './users.js';
 
 const PAGES = [
   { id: 'overview', title: 'Overview', view: Overview },
@@ -38,6 +39,7 @@ function App() {
       <${Navigation} current=${page} />
       <main>
         <${Banner} />
+        ${state.status && html`<${FallbackNotice} />`}
         ${state.status && html`<${Page} key=${route.page} view=${page?.view} parameters=${route.parameters} />`}
         ${!state.status && !state.statusError && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}
       </main>

@@ -104,19 +104,30 @@ export async function setPermissions(role, before, after) {
 export async function enableAuth(password, rootExists) {
   const created = rootExists ? FALLBACK_USER : 'root';
   await addUser(created, password).catch(error => Promise.reject(new Error(`Cannot create the user ${created}: ${error.message}`)));
-  for (const name of new Set([created, 'root'])) await setRoles(name, [], ['root']);
   await replaceSession(async () => {
-    await call('auth/enable');
-    if (rootExists) await verifyRootOrDisable(password);
+    let token;
+    try {
+      for (const name of new Set(['root', created])) await setRoles(name, [], ['root']);
+      await call('auth/enable');
+      if (rootExists) token = await verifyRootOrDisable(password);
+    } finally {
+      // If authentication is enabled and root has no token, this fails, and leaves the only login that may work.
+      if (rootExists) await call('auth/user/delete', { name: FALLBACK_USER }, { token }).catch(reportRemainingFallback);
+    }
     await login('root', password);
   });
 }
 
+function reportRemainingFallback(error) {
+  throw new Error(`The user ${FALLBACK_USER} may remain, with this password and the role root. Delete it yourself. ${error.message}`);
+}
+
+/** Returns a token of root. */
 async function verifyRootOrDisable(password) {
   const { token, error } = await authenticate('root', password).catch(error => ({ error }));
-  if (error) await call('auth/disable', {}, await authenticate(FALLBACK_USER, password));
-  await call('auth/user/delete', { name: FALLBACK_USER }, { token });
-  if (error) throw new Error(`Authentication is disabled again, because root cannot log in: ${error.message}`);
+  if (!error) return token;
+  await call('auth/disable', {}, await authenticate(FALLBACK_USER, password));
+  throw new Error(`Authentication is disabled again, because root cannot log in: ${error.message}`);
 }
 
 export const disableAuth = () => replaceSession(() => call('auth/disable').then(() => setUser(null)));

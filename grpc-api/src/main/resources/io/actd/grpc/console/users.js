@@ -1,9 +1,9 @@
 // The dialogs that change users, and that enable and disable authentication. `auth` is the result of loadAuth().
 import { html, useState } from './lib/preact.js';
-import { logout, state } from './api.js';
+import { call, isRoot, logout, state } from './api.js';
 import { FALLBACK_USER, addUser, deleteUser, disableAuth, enableAuth, isProtected, setPassword, setRoles, showName, thenReload } from './auth.js';
 import { utf8 } from './bytes.js';
-import { Dialog } from './components.js';
+import { Dialog, link, useQuery } from './components.js';
 
 const MAX_PASSWORD_BYTES = 72;
 const UNFILTERED_ROLES = 8;
@@ -85,12 +85,25 @@ export function EnableDialog({ auth, onClose }) {
   const enable = thenReload(async fields => enableAuth(checkedPassword(fields), rootExists));
   return html`<${Dialog} title="Enable authentication?" action="Enable" danger onConfirm=${enable} onClose=${onClose}>
     <p class="notice warn">Clients that do not log in are rejected from then on. Create their users and roles first.</p>
+    <p class="notice warn">
+      This locks you out of the console if your browser sends a client certificate with a common name, or if this member issues no tokens, as with only a public JWT key.
+    </p>
     <p>${rootExists ? 'The user root keeps its password, and gets the role root' : 'The user root is created with this password'}. You are logged in as root.</p>
     <${PasswordFields} label="Password of root" />
     ${rootExists && html`<p class="muted">
       If the password is wrong, authentication is disabled again. For that, a user <span class="mono">${FALLBACK_USER}</span> has this password and the role root for a moment.
     </p>`}
   <//>`;
+}
+
+/** Warns of the user that an interrupted enableAuth() has left, in whichever browser that was. */
+export function FallbackNotice() {
+  const mayList = isRoot() && Boolean(state.status.leader);
+  const { data: remains } = useQuery(async () => mayList && (await call('auth/user/list')).users?.includes(FALLBACK_USER), [mayList]);
+  return remains && html`<p id="fallback" class="notice bad" role="alert">
+    Enabling authentication has left the temporary user ${FALLBACK_USER}, which may have the role root. Make sure that root can log in, and delete ${FALLBACK_USER}.
+    <a href=${link('access')}>Open Access</a>
+  </p>`;
 }
 
 export const DisableDialog = ({ onClose }) => html`<${Dialog} title="Disable authentication?" action="Disable" danger

@@ -239,6 +239,46 @@ class ConsoleAdministrationIT {
     }
 
     @Test
+    void enablingFails_temporaryUserIsDeleted() {
+        disableAuthentication();
+        failToEnable("auth/enable");
+        browser.sees("dialog [role=alert]", "does not respond");
+        assertFails("not found", "auth/user/get", "{'name':'root-fallback'}");
+        confirmEnabling();
+    }
+
+    @Test
+    void temporaryUserRemains_pagesWarnUntilItIsDeleted() {
+        disableAuthentication();
+        failToEnable("auth/user/delete");
+        browser.sees(".login");
+        token = tokenOf("root", "secret");
+        browser.open("about:blank");
+        open("root", "keys");
+        browser.click("#fallback a", "Open Access");
+        browser.sees("#users");
+        checkLayout("remaining-fallback");
+        clickInRow("#users", "root-fallback", "Delete");
+        confirm("Delete");
+        browser.seesNo("#fallback");
+    }
+
+    /** The next request to the path does not reach the member. */
+    private static void failToEnable(String path) {
+        browser.script("""
+                const [path, original] = [arguments[0], fetch];
+                window.fetch = async (url, options) => {
+                  if (!url.endsWith(path)) return original(url, options);
+                  window.fetch = original;
+                  throw new TypeError();
+                };""", path);
+        browser.click("button", "Enable authentication");
+        browser.sees("dialog", "certificate with a common name", "issues no tokens");
+        typePasswords("secret", "secret");
+        browser.click("dialog footer button", "Enable");
+    }
+
+    @Test
     void rootIsMissing_enablingAuthenticationCreatesIt() {
         disableAuthentication();
         clickInRow("#users", "root", "Delete");
