@@ -3,10 +3,10 @@ import { html, useMemo } from './lib/preact.js';
 import { read, readablePrefixes, readableRanges, state, write } from './api.js';
 import { fromBase64, parseKey, prefixRange, rangeFields, showKey } from './bytes.js';
 import {
-  Breadcrumbs, Card, Dialog, DialogButton, Empty, KeyLink, LIVE, Loaded, PageHeader, Paged, go, link, useQuery,
+  Breadcrumbs, Card, Dialog, DialogButton, Empty, LIVE, Loaded, PageHeader, Paged, go, link, useQuery,
 } from './components.js';
 import { KeyView, NewKeyDialog } from './editor.js';
-import { KeyList } from './folder.js';
+import { KeyList, SearchRow } from './folder.js';
 import { plural } from './format.js';
 import { ExportButton, ImportDialog } from './transfer.js';
 import { Tree } from './tree.js';
@@ -51,7 +51,7 @@ const SearchResults = ({ search, values }) => readablePrefixes().map(prefix => h
   <h2>Keys ${prefix && `under ${showKey(prefix)} `}that contain “${showKey(search)}”${values && ' in their name or value'}</h2>
   <${Paged} path="actd/search" field="keys" request=${{ prefix: btoa(prefix), text: btoa(search), values: Boolean(values), limit: 100 }}>
     ${keys => keys.length
-      ? html`<table><tbody>${keys.map(key => html`<tr><td><${KeyLink} name=${fromBase64(key)} /></td></tr>`)}</tbody></table>`
+      ? html`<table class="matches"><tbody>${keys.map(key => html`<${SearchRow} key=${key} name=${fromBase64(key)} search=${values && search} />`)}</tbody></table>`
       : html`<${Empty} title="No matches" />`}
   <//>`);
 

@@ -43,11 +43,11 @@ async function sendWaiting() {
   }
 }
 
-/** Returns { kind, name } for a value that mayBeKubernetes. Both are undefined if it is no object after all. */
-export async function identify(bytes) {
-  const { summary } = await decode(bytes, undefined, {}).catch(error => undecoded(bytes, error));
+/** Returns { kind, name, yaml } for a value that mayBeKubernetes, with a Secret hidden. The kind is undefined if it is no object after all. */
+export async function identify(bytes, revision) {
+  const { summary, yaml } = await decode(bytes, revision, {}).catch(error => undecoded(bytes, error));
   const [, kind = summary, name] = summary?.match(/^\S*v\d\S* (\S+) ?(.*)/) ?? [];
-  return { kind, name };
+  return { kind, name, yaml };
 }
 
 /** Stands in for a DecodedValue if the call has failed. */

@@ -10,6 +10,7 @@ const MAX_SHOWN_BYTES = 65_536;
 const MAX_DIFF_EDITS = 400;
 const MAX_DIFF_LINES = 40;
 const CONTEXT_LINES = 2;
+const MAX_HANGING_INDENT = 20;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(?:\s*:)?|\{\s*\}|\[\s*\]|[{}[\],]|[^\s{}[\],"]+/g;
 
 /** Returns undefined unless the value is a JSON object or array. */
@@ -121,7 +122,8 @@ function diffOf(values) {
 
 function diffPart({ added, removed, value }, first, last, path, show) {
   const lines = value.split('\n').slice(0, -1);
-  const row = line => (added ? html`<ins>${show(line)}</ins>` : removed ? html`<del>${show(line)}</del>` : html`<div>${show(line)}</div>`);
+  const hangingIndent = line => ({ '--indent': `${Math.min(line.match(/^[ -]*/)[0].length + 2, MAX_HANGING_INDENT)}ch` });
+  const row = line => html`<${added ? 'ins' : removed ? 'del' : 'div'} style=${hangingIndent(line)}>${show(line)}<//>`;
   const [head, tail] = added || removed ? [MAX_DIFF_LINES, 0] : [first ? 0 : CONTEXT_LINES, last ? 0 : CONTEXT_LINES];
   const hidden = lines.length - head - tail;
   if (hidden <= 2) return lines.map(row);

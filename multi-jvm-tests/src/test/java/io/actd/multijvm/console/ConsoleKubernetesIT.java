@@ -57,6 +57,33 @@ class ConsoleKubernetesIT extends ConsoleTestBase {
     }
 
     @Test
+    void longChangedLine_isWrappedOnAPhone() {
+        var image = "registry.example.com/shop/storefront/web-frontend:";
+        store("k8s/long", deployment(1, image + 1));
+        store("k8s/long", deployment(1, image + 2));
+        open("history?key=k8s/long");
+        browser.sees(".diff del", image + 1);
+        screenshots("kubernetes-long-line");
+        usePhone();
+        browser.findsNothing("""
+                return [...document.querySelectorAll('.diff')].filter(e => e.scrollWidth > e.clientWidth).map(e => e.innerText)""");
+    }
+
+    @Test
+    void valueSearch_showsMatchingLinesButNoSecrets() {
+        store("k8s/found/a", deployment(1, "password-reset:1"));
+        store("k8s/found/b", secret("hunter"));
+        put("k8s/found/c", "first\n" + "x".repeat(300) + " Password rules\nlast");
+        open("keys?search=PASSWORD&values=1");
+        browser.sees(".matches tr", "Deployment shop/web - image: password-reset:1");
+        browser.sees(".matches tr", "Secret shop/db password: <hidden>");
+        browser.sees(".match", "…xxx", "x Password rules");
+        assertPageLacks("hunter|aHVudGVy|rules last");
+        screenshots("kubernetes-search");
+        assertFitsPhone();
+    }
+
+    @Test
     void secret_isHiddenUntilAskedFor() {
         store("k8s/db", secret("hunter1"));
         store("k8s/db", secret("hunter2"));
