@@ -113,7 +113,7 @@ final class BackupVerifier {
             BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.RecordConsumer records)
             throws IOException {
         try (var store = StoreFile.open(series.fetch(snapshot))) {
-            store.file().read("key", records::accept);
+            store.readBucket("key", records::accept);
         }
         if (snapshot.revision() == to) return;
         try (var changes = series.changesAfter(snapshot)) {

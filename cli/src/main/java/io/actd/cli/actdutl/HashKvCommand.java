@@ -32,7 +32,7 @@ final class HashKvCommand extends LocalCommand {
     private HashResult hash(Path path) throws IOException {
         try (var store = StoreFile.open(path)) {
             var result = RevisionRecords.hashKv(
-                    records -> store.file().read("key", records::accept), store.compactedRevision(), revision);
+                    records -> store.readBucket("key", records::accept), store.compactedRevision(), revision);
             if (result.error() != null) {
                 throw CommandException.error(result.error().text().replace("etcdserver: ", ""));
             }

@@ -59,7 +59,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
     private static long appliedIndex(Path db) throws IOException {
         var index = new long[1];
         try (var store = StoreFile.open(db)) {
-            store.file().read("meta", (key, value) -> {
+            store.readBucket("meta", (key, value) -> {
                 if (ConsistentIndex.isIndex(Bucket.META, key))
                     index[0] = ByteBuffer.wrap(value).getLong();
             });

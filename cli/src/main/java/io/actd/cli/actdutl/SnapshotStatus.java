@@ -21,7 +21,7 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
                 crc.update(name.getBytes(StandardCharsets.UTF_8));
                 boolean revisions = name.equals("key");
                 boolean meta = name.equals("meta");
-                store.file().read(name, (key, value) -> {
+                store.readBucket(name, (key, value) -> {
                     crc.update(key);
                     crc.update(value);
                     if (revisions) {

@@ -9,6 +9,7 @@ import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.state.ConsistentIndex;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /** A store in etcd's format: a snapshot, or the {@code db} of a member. */
-record StoreFile(BoltFile file) implements Closeable {
+record StoreFile(Path path, BoltFile file) implements Closeable {
     private static final int SHA256_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
 
@@ -30,7 +31,7 @@ record StoreFile(BoltFile file) implements Closeable {
 
     static StoreFile open(Path path) throws IOException {
         requireFile(path);
-        var store = new StoreFile(BoltFile.open(path));
+        var store = new StoreFile(path, BoltFile.open(path));
         if (!store.has("meta")) {
             store.close();
             throw CommandException.error(path + " is a bbolt file, but not an etcd store: it has no bucket \"meta\"");
@@ -45,7 +46,7 @@ record StoreFile(BoltFile file) implements Closeable {
     /** Returns the compact revision; -1 if the store was never compacted. */
     long compactedRevision() throws IOException {
         var latest = new LongAccumulator(Math::max, -1);
-        file.read("meta", (key, value) -> latest.accumulate(RevisionRecords.compactedRevision(key, value)));
+        readBucket("meta", (key, value) -> latest.accumulate(RevisionRecords.compactedRevision(key, value)));
         return latest.get();
     }
 
@@ -80,11 +81,29 @@ record StoreFile(BoltFile file) implements Closeable {
         return sha256;
     }
 
+    /** Reads the records of one bucket, in order. bbolt has no checksums, so it checks those that the tools decode. */
+    void readBucket(String bucket, BoltFile.RecordConsumer records) throws IOException {
+        file.read(bucket, (key, value) -> {
+            boolean valid =
+                    switch (bucket) {
+                        case "key" -> RevisionRecords.isValid(key, value);
+                        case "meta" ->
+                            ConsistentIndex.isIndex(Bucket.META, key)
+                                    ? value.length == Long.BYTES
+                                    : RevisionRecords.isValidMeta(key, value);
+                        default -> true;
+                    };
+            if (!valid)
+                throw CommandException.error(path + " is corrupt: bucket \"" + bucket + "\" has a malformed record");
+            records.accept(key, value);
+        });
+    }
+
     /** Reads all records of etcd's buckets, in order. */
     void read(String progressLabel, RecordConsumer records) throws IOException {
         try (var progress = new ProgressBar(progressLabel, file.sizeBytes())) {
             for (var bucket : Bucket.values()) {
-                file.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
+                readBucket(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
                     records.accept(bucket, key, value);
                     progress.add(key.length + value.length);
                 });

@@ -2,6 +2,7 @@ package io.actd.cli.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.actd.persistence.snapshot.AppliedLog;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.WatchResponse;
@@ -34,9 +35,17 @@ public record ChangeRecord(long millis, Message message) {
             case 1 -> WatchResponse.parseFrom(message);
             case 2 -> HashKVResponse.parseFrom(message);
             case 3 -> LeaseTimeToLiveResponse.parseFrom(message);
-            case 4 -> ReadLogResponse.parseFrom(message);
+            case 4 -> requireValidIds(ReadLogResponse.parseFrom(message));
             default ->
                 throw new InvalidProtocolBufferException("unknown record type " + type + ", from a newer version");
         };
+    }
+
+    private static ReadLogResponse requireValidIds(ReadLogResponse page) throws InvalidProtocolBufferException {
+        if (page.getAfterIndex() < 0
+                || AppliedLog.lastIndex(page) < 0
+                || page.getEntriesList().stream().anyMatch(entry -> entry.getTerm() <= 0))
+            throw new InvalidProtocolBufferException("a log entry has an invalid term or index");
+        return page;
     }
 }

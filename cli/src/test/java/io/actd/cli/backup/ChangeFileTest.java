@@ -155,7 +155,7 @@ class ChangeFileTest {
             try (var file = BackupDirectory.createChangeFile(series, BEGUN, revisions[0])) {
                 for (long revision : revisions) {
                     var page = ReadLogResponse.newBuilder().setAfterIndex(revision - 1);
-                    page.addEntriesBuilder();
+                    page.addEntriesBuilder().setTerm(1);
                     file.append(new ChangeRecord(0, page.build()));
                     file.append(new ChangeRecord(0, changes(false, revision)));
                 }

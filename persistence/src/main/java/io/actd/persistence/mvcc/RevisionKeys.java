@@ -37,6 +37,12 @@ final class RevisionKeys {
         return key;
     }
 
+    static boolean isValid(byte[] key) {
+        if (key.length != (isTombstone(key) ? PUT_LENGTH + 1 : PUT_LENGTH)) return false;
+        long sub = (long) LONG.get(key, SUB_OFFSET);
+        return main(key) >= 0 && key[SUB_OFFSET - 1] == '_' && sub >= 0 && sub <= Integer.MAX_VALUE;
+    }
+
     static long main(byte[] key) {
         return (long) LONG.get(key, 0);
     }

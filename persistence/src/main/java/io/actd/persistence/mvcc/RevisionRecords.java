@@ -4,6 +4,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.Event;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /** Encodes and decodes revision records, for offline tools that do not open a store. */
@@ -68,9 +69,26 @@ public final class RevisionRecords {
      * record (spec FM-68).
      */
     public static long compactedRevision(byte[] key, byte[] value) {
-        boolean isCompactionKey =
-                Arrays.equals(key, CompactionQueue.SCHEDULED) || Arrays.equals(key, CompactionQueue.FINISHED);
-        return isCompactionKey ? RevisionKeys.main(value) : -1;
+        return isCompactionKey(key) ? RevisionKeys.main(value) : -1;
+    }
+
+    private static boolean isCompactionKey(byte[] key) {
+        return Arrays.equals(key, CompactionQueue.SCHEDULED) || Arrays.equals(key, CompactionQueue.FINISHED);
+    }
+
+    /** Returns whether the other methods can decode a record of bucket {@code meta}. */
+    public static boolean isValidMeta(byte[] key, byte[] value) {
+        return !isCompactionKey(key) || RevisionKeys.isValid(value);
+    }
+
+    /** Returns whether the other methods can decode a record of bucket {@code key}. */
+    public static boolean isValid(byte[] key, byte[] value) {
+        try {
+            KeyValueDecoder.metadata(value);
+            return RevisionKeys.isValid(key);
+        } catch (UncheckedIOException malformed) {
+            return false;
+        }
     }
 
     /**

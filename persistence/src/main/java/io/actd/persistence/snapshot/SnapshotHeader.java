@@ -5,6 +5,7 @@ import io.actd.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,8 @@ record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
         var voters = ids(in);
         var learners = voters == null ? null : ids(in);
         if (voters == null || learners == null) return null;
+        if (!Collections.disjoint(voters, learners))
+            throw new CorruptSnapshotException("a member is voter and learner");
         from.position(in.position());
         return new SnapshotHeader(clusterId, new SnapshotMetadata(index, term, Membership.of(voters, learners)));
     }

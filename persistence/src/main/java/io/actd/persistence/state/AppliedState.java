@@ -31,9 +31,11 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.raft.SnapshotMetadata;
+import java.nio.BufferUnderflowException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -62,7 +64,20 @@ final class AppliedState implements State {
     private final Clock clock;
 
     /** Loads the state from a backend. Blocking I/O. */
-    AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
+    static AppliedState load(
+            BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
+        try {
+            return new AppliedState(backend, environment, options, headers);
+        } catch (IllegalArgumentException
+                | IndexOutOfBoundsException
+                | BufferUnderflowException
+                | NoSuchElementException
+                | ArithmeticException e) {
+            throw new IllegalStateException("the store has a malformed record: " + e, e);
+        }
+    }
+
+    private AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         this.backend = backend;
         this.headers = headers;
         this.clock = environment.clock();

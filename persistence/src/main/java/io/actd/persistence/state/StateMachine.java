@@ -73,11 +73,16 @@ public final class StateMachine implements AutoCloseable {
         initial.registerGauges(environment.memory());
     }
 
-    /** Loads the state from a backend and takes ownership of it. Blocking I/O. */
+    /**
+     * Loads the state from a backend and takes ownership of it. Blocking I/O.
+     *
+     * @throws IllegalStateException if a record is malformed
+     * @throws java.io.UncheckedIOException if a record cannot be read
+     */
     public static StateMachine open(
             BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         return new StateMachine(
-                new AppliedState(backend, environment, options, headers), environment, options, headers);
+                AppliedState.load(backend, environment, options, headers), environment, options, headers);
     }
 
     /** A store that is not in use: one that is ready to be installed, or one that was replaced. */
@@ -105,7 +110,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Loads another store, so that it can be {@link #install installed}. Blocking I/O. */
     public LoadedStore load(BufferedBackend other) {
-        return new LoadedStore(new AppliedState(other, environment, options, headers));
+        return new LoadedStore(AppliedState.load(other, environment, options, headers));
     }
 
     /**

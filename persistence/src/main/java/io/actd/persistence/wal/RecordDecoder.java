@@ -14,6 +14,7 @@ import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.TreeSet;
 
 /** Decodes the data of WAL records, and throws {@link CorruptWalException} if it is invalid. */
@@ -23,6 +24,8 @@ final class RecordDecoder {
     static HardState state(Path segment, Valid record) throws IOException {
         var message = message(segment, record, HardStateRecord.parser());
         if (message.getTerm() == 0) throw corruption(segment, record, "hard state without term");
+        if (message.getTerm() < 0 || message.getCommit() < 0)
+            throw corruption(segment, record, "hard state with a term or index out of range");
         return new HardState(message.getTerm(), message.getVote(), message.getCommit());
     }
 
@@ -31,10 +34,12 @@ final class RecordDecoder {
         var conf = message.getConfState();
         if (conf.getVotersOutgoingCount() + conf.getLearnersNextCount() > 0)
             throw corruption(segment, record, "snapshot record within a joint configuration, which is not supported");
-        return new SnapshotMetadata(
-                message.getIndex(),
-                message.getTerm(),
-                Membership.of(new TreeSet<>(conf.getVotersList()), new TreeSet<>(conf.getLearnersList())));
+        if (message.getTerm() < 0 || message.getIndex() < 0)
+            throw corruption(segment, record, "snapshot record with a term or index out of range");
+        var voters = new TreeSet<>(conf.getVotersList());
+        var learners = new TreeSet<>(conf.getLearnersList());
+        if (!Collections.disjoint(voters, learners)) throw corruption(segment, record, "a member is voter and learner");
+        return new SnapshotMetadata(message.getIndex(), message.getTerm(), Membership.of(voters, learners));
     }
 
     /** Decoded by hand, because entries are most of a WAL: this copies the payload once and rejects unknown fields. */
