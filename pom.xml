@@ -25,6 +25,7 @@
     <module>clients/examples</module>
     <module>testing/testkit</module>
     <module>testing/simulation</module>
+    <module>testing/fuzzing</module>
     <module>testing/bench</module>
     <module>multi-jvm-tests</module>
   </modules>
@@ -65,6 +66,7 @@
     <junit.version>5.14.5</junit.version> <!-- actd-junit5 is for JUnit 5 -->
     <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <grpc.java.version>1.86.0</grpc.java.version>
     <netty.version>4.2.22.Final</netty.version>
     <swagger.version>2.1.22</swagger.version>

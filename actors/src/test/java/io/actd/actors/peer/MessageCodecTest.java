@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.peer.PeerProto.Envelope;
@@ -21,7 +20,6 @@ import io.netty.handler.codec.TooLongFrameException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
-import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,23 +76,6 @@ class MessageCodecTest {
         channels.get(2).writeInbound(Unpooled.copiedBuffer(frame, 0, 100));
         channels.get(2).close();
         assertEquals(1_000_000, budget.availablePermits());
-    }
-
-    /** A broken invariant would crash the process. */
-    @Test
-    void corruptBytes_breakNoInvariant() {
-        var random = new SplittableRandom(7);
-        SampleMessages.all().forEach(message -> {
-            for (int i = 0; i < 300; i++) {
-                var bytes = MessageCodec.encode(message).toByteArray();
-                bytes[random.nextInt(bytes.length)] = (byte) (random.nextBoolean() ? 0 : random.nextInt());
-                try {
-                    MessageCodec.decode(Envelope.parseFrom(bytes), 1, 2);
-                } catch (InvalidProtocolBufferException | IllegalArgumentException rejected) {
-                    // the connection counts and skips it
-                }
-            }
-        });
     }
 
     @Test

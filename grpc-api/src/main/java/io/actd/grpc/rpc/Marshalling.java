@@ -174,7 +174,7 @@ final class Marshalling implements ResponseFormat {
     }
 
     /** Limits the number of nested messages, and allows deeper nesting than protobuf's default. */
-    private static final class RequestSerializer<Q extends Message> extends GoogleProtobufSerializer<Q> {
+    static final class RequestSerializer<Q extends Message> extends GoogleProtobufSerializer<Q> {
         /**
          * A txn may nest as deep as its op limit allows, each level being two messages. One less than the limit for reading the log,
          * where one more message is wrapped around it.

@@ -22,8 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -220,22 +218,5 @@ class KubernetesDecoderTest {
             assertTrue(yaml(stored("v1", kind, message(2, message(1, "a", 2, "abc\n".repeat(1 << 18)))))
                             .length()
                     > 1 << 20);
-    }
-
-    @Test
-    void damagedValues_haveYamlOrAProblem() {
-        var random = new SplittableRandom(1);
-        var decoder = new KubernetesDecoder(
-                options.setShowSecrets(true).setShowManagedFields(true).build());
-        var values =
-                Stream.concat(SECRETS.stream(), Stream.of(deployment(1, "web"))).toList();
-        for (int i = 0; i < Integer.getInteger("actd.seeds", 4000); i++) {
-            var bytes = values.get(i % values.size()).toByteArray();
-            for (int left = random.nextInt(4); left >= 0; left--)
-                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-            decoder.decode(ByteString.copyFrom(bytes), 1)
-                    .ifPresent(decoded -> assertNotEquals(
-                            decoded.getYaml().isEmpty(), decoded.getProblem().isEmpty()));
-        }
     }
 }

@@ -4,7 +4,6 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.actd.registry.dns.Messages.answers;
 import static io.actd.registry.dns.Messages.question;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +18,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -385,21 +383,5 @@ class ResponderTest {
     void responseOrFragmentOfAHeader_getsNoResponse() throws IOException {
         assertNull(respond(ask("z.test", Type.SOA).toWire(), true));
         assertNull(respond(new byte[11], true));
-    }
-
-    @Test
-    void damagedQueries_getAValidResponseOrNone() throws IOException {
-        register("web", "10.0.0.7:80");
-        var valid = withEdns(question("_web._tcp.z.test", Type.SRV), 1232, 0).toWire();
-        var random = new Random(1);
-
-        for (int i = 0; i < 5000; i++) {
-            var packet = Arrays.copyOf(valid, valid.length + random.nextInt(-2, 3));
-            for (int n = random.nextInt(3); n >= 0; n--)
-                packet[random.nextInt(packet.length)] = (byte) random.nextInt();
-            var response = respond(packet, true);
-
-            if (response != null) assertFalse(new Message(response).getHeader().getFlag(Flags.RA));
-        }
     }
 }
