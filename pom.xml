@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.actd</groupId>
   <artifactId>actd-parent</artifactId>
@@ -7,7 +8,14 @@
   <packaging>pom</packaging>
   <name>actd</name>
   <description>An etcd v3-compatible, strongly consistent key-value store built from Apache Pekko actors</description>
-  <licenses><license><name>Apache-2.0</name></license></licenses>
+  <!-- Maven Central requires these. example.org stands for the public repository, whose address the release workflow fills in. -->
+  <url>https://example.org/actd</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>https://example.org/actd</url>
+    <connection>scm:git:https://example.org/actd.git</connection>
+  </scm>
+  <developers><developer><name>The actd maintainers</name><url>https://example.org/actd</url></developer></developers>
+  <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url></license></licenses>
 
   <modules>
     <module>protocol</module>
@@ -76,8 +84,10 @@
     <errorprone.version>2.45.0</errorprone.version>
     <nullaway.version>0.12.12</nullaway.version>
     <surefire.version>3.5.4</surefire.version> <!-- later ones ask for Maven 3.9 -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
+    <!-- true in the modules that are not published. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- The client libraries check their Javadoc. What a method returns stands in its summary. -->
+    <doclint>none</doclint>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
     <!-- Tests with this tag are left to testing/soak. Maven runs those tagged slow, which ./check runs only on request. -->
@@ -232,9 +242,8 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin>
-          <!-- Only for the modules that other projects use. What a method returns stands in its summary. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.3</version>
-          <configuration><doclint>all,-missing</doclint><failOnWarnings>true</failOnWarnings><quiet>true</quiet></configuration>
+          <configuration><quiet>true</quiet></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version></plugin>
@@ -293,13 +302,22 @@
   </build>
 
   <profiles>
-    <!-- The archive to install from, deploy/target/actd-VERSION.tar.gz, and the libraries with Javadoc and sources. -->
+    <!-- mvn -Prelease -DskipTests clean deploy writes a release to deploy/target/release. It installs and uploads nothing. -->
     <profile>
       <id>release</id>
       <modules><module>deploy</module></modules>
-      <properties><aot.skip>false</aot.skip></properties>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
+        <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
+        <staging.directory>${maven.multiModuleProjectDirectory}/target/staging</staging.directory>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version>
+            <configuration><altDeploymentRepository>staging::file://${staging.directory}</altDeploymentRepository></configuration>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
             <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
@@ -307,6 +325,19 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
             <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Signs the Maven artifacts with the key in the variables MAVEN_GPG_KEY and MAVEN_GPG_PASSPHRASE. -->
+    <profile>
+      <id>sign</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-gpg-plugin</artifactId><version>3.2.8</version>
+            <configuration><signer>bc</signer><skip>${maven.deploy.skip}</skip></configuration>
+            <executions><execution><id>sign</id><goals><goal>sign</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>

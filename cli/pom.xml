@@ -7,6 +7,7 @@
   <description>The command line tools: actdctl for servers, actdutl for files</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The files for bin/actdctl and bin/actdutl: jars in lib/, and the AOT caches that make them start fast. -->
     <dist>${project.build.directory}/tools</dist>
   </properties>

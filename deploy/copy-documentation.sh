@@ -3,6 +3,6 @@
 set -eu
 target=$(cd "$1" && pwd)
 cd "$(dirname -- "$0")/.."
-tar -cf "$target/files.tar" ./*.md LICENSE NOTICE docs testing/bench/RESULTS.md deploy/Containerfile deploy/helm deploy/systemd
+tar -cf "$target/files.tar" ./*.md LICENSE NOTICE docs testing/bench/RESULTS.md deploy/helm deploy/systemd
 tar -xf "$target/files.tar" -C "$target"
 rm "$target/files.tar"

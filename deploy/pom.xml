@@ -3,18 +3,40 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0</version></parent>
   <artifactId>actd-release</artifactId>
-  <packaging>pom</packaging>
   <name>actd release</name>
-  <description>The release archive and its software bill of materials; built by mvn -Prelease package</description>
+  <description>The server and the command line tools of actd</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <release.directory>${project.build.directory}/release</release.directory>
+    <archive.max.bytes>112000000</archive.max.bytes>
+    <!-- Jib runs nothing in an image, so the base must have all that docs/operations/deploy.md lists. Temurin 25 on Ubuntu lacks curl. -->
+    <image.base>docker.io/library/amazoncorretto:25-al2023-headless</image.base>
+    <image.base.amd64>${image.base}</image.base.amd64>
+    <image.base.arm64>${image.base}</image.base.arm64>
+  </properties>
 
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency> <!-- optional in actd-node -->
-    <dependency><groupId>io.actd</groupId><artifactId>actd-cli</artifactId><version>${project.version}</version></dependency>
+    <!-- For the bill of materials. In another scope, Jib would add them to the image a second time. -->
+    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-cli</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
+    <!-- Netty's BOM gives these a scope of their own. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>provided</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>provided</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>osx-x86_64</classifier><scope>provided</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>osx-aarch_64</classifier><scope>provided</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>windows-x86_64</classifier><scope>provided</scope></dependency>
+    <!-- The last of the published modules, for which a parallel build must wait. -->
+    <dependency>
+      <groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>
-    <finalName>actd-${project.version}</finalName>
     <!-- Within a phase, the plugins run in this order. -->
     <plugins>
       <plugin>
@@ -25,6 +47,7 @@
             <phase>prepare-package</phase>
             <goals><goal>makeBom</goal></goals>
             <configuration>
+              <projectType>application</projectType>
               <outputFormat>json</outputFormat>
               <outputName>bom</outputName>
               <includeTestScope>false</includeTestScope>
@@ -34,66 +57,84 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version>
-        <executions>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals><goal>single</goal></goals>
-            <configuration>
-              <descriptors><descriptor>assembly.xml</descriptor></descriptors>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version>
         <executions>
           <execution>
-            <id>prepare</id>
-            <phase>prepare-package</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target>
-                <!-- RocksDB's jar has native libraries for 15 platforms. Those that the archive supports are in lib/actd/native. -->
-                <zip destfile="target/rocksdbjni-${rocksdb.version}.jar">
-                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="librocksdbjni-*"/>
-                </zip>
-                <!-- Maven does not know that htm's jar contains Preact, and the jar does not say which version. -->
-                <replaceregexp file="target/bom.json" encoding="UTF-8" flags="m" match='^  "components" : \[$'
-                               replace='\0{"type":"library","bom-ref":"pkg:npm/preact","name":"preact","purl":"pkg:npm/preact","description":"Bundled in org.mvnpm:htm","licenses":[{"license":{"id":"MIT"}}]},'/>
-                <chmod file="target/bom.json" perm="644"/>
-              </target>
-            </configuration>
+            <id>archives</id><phase>prepare-package</phase><goals><goal>run</goal></goals>
+            <configuration><target><ant antfile="release.xml" target="archives"/></target></configuration>
           </execution>
           <execution>
-            <id>checksums</id>
-            <phase>package</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target>
-                <checksum file="target/${project.build.finalName}.tar.gz" algorithm="SHA-256" property="archive.sha256"/>
-                <checksum file="target/bom.json" algorithm="SHA-256" property="bom.sha256"/>
-                <echo file="target/SHA256SUMS"
-                      message="${archive.sha256}  ${project.build.finalName}.tar.gz${line.separator}${bom.sha256}  bom.json${line.separator}"/>
-              </target>
-            </configuration>
+            <id>checksums</id><phase>deploy</phase><goals><goal>run</goal></goals>
+            <configuration><target><ant antfile="release.xml" target="checksums"/></target></configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <!-- It skips a module whose packaging is pom. -->
+        <groupId>com.google.cloud.tools</groupId><artifactId>jib-maven-plugin</artifactId><version>3.5.2</version>
+        <configuration>
+          <container>
+            <entrypoint>/opt/actd/bin/actd</entrypoint>
+            <user>10001:10001</user> <!-- as in the Helm chart -->
+            <workingDirectory>/data</workingDirectory>
+            <volumes><volume>/data</volume></volumes>
+            <ports><port>2379</port><port>2380</port></ports>
+            <environment>
+              <PATH>/opt/actd/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin</PATH>
+              <ETCD_DATA_DIR>/data/actd</ETCD_DATA_DIR>
+              <ETCD_LISTEN_CLIENT_URLS>http://0.0.0.0:2379</ETCD_LISTEN_CLIENT_URLS>
+              <ETCD_ADVERTISE_CLIENT_URLS>http://localhost:2379</ETCD_ADVERTISE_CLIENT_URLS>
+            </environment>
+            <labels>
+              <org.opencontainers.image.title>actd</org.opencontainers.image.title>
+              <org.opencontainers.image.version>${project.version}</org.opencontainers.image.version>
+              <org.opencontainers.image.source>${project.scm.url}</org.opencontainers.image.source>
+            </labels>
+            <creationTime>${project.build.outputTimestamp}</creationTime>
+          </container>
+          <extraDirectories>
+            <paths>
+              <path><from>${project.build.directory}/volumes</from></path>
+              <path><from>${project.build.directory}/stage</from><into>/opt/actd</into></path>
+            </paths>
+            <permissions>
+              <permission><file>/opt/actd/bin/*</file><mode>755</mode></permission>
+              <!-- Root owns all that Jib adds. The member creates /data/actd for its own user only. -->
+              <permission><file>/data</file><mode>777</mode></permission>
+            </permissions>
+          </extraDirectories>
+        </configuration>
         <executions>
           <execution>
-            <id>stage</id>
-            <phase>prepare-package</phase>
-            <goals><goal>exec</goal></goals>
+            <id>amd64</id><phase>package</phase><goals><goal>buildTar</goal></goals>
             <configuration>
-              <executable>sh</executable>
-              <arguments><argument>${project.basedir}/stage.sh</argument></arguments>
+              <from>
+                <image>${image.base.amd64}</image>
+                <platforms><platform><os>linux</os><architecture>amd64</architecture></platform></platforms>
+              </from>
+              <to><image>actd:${project.version}-amd64</image></to>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path><from>${project.build.directory}/linux-amd64</from><into>/opt/actd</into></path>
+                </paths>
+              </extraDirectories>
+              <outputPaths><tar>${release.directory}/actd-${project.version}-image-amd64.tar</tar></outputPaths>
+            </configuration>
+          </execution>
+          <execution>
+            <id>arm64</id><phase>package</phase><goals><goal>buildTar</goal></goals>
+            <configuration>
+              <from>
+                <image>${image.base.arm64}</image>
+                <platforms><platform><os>linux</os><architecture>arm64</architecture></platform></platforms>
+              </from>
+              <to><image>actd:${project.version}-arm64</image></to>
+              <extraDirectories>
+                <paths combine.children="append">
+                  <path><from>${project.build.directory}/linux-arm64</from><into>/opt/actd</into></path>
+                </paths>
+              </extraDirectories>
+              <outputPaths><tar>${release.directory}/actd-${project.version}-image-arm64.tar</tar></outputPaths>
             </configuration>
           </execution>
         </executions>

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Collects the files of the release archive in deploy/target/stage; mvn -Prelease package runs it.
+# Collects an installation for all platforms in deploy/target/stage, which release.xml then divides by platform.
 set -eu
 cd "$(dirname -- "$0")/.."
 out=deploy/target
@@ -8,17 +8,17 @@ rm -rf "$top"
 mkdir -p "$top/bin" "$top/lib/actd" "$top/lib/tools/lib" "$top/lib/scripts" \
     "$top/share/man/man1" "$top/share/completion"
 
-cp bin/actd bin/actdctl bin/actdutl deploy/actd-warm "$top/bin/"
+cp bin/actd bin/actd-cluster bin/actdctl bin/actdutl deploy/actd-warm "$top/bin/"
 cp -R node/target/actd/lib node/target/actd/native "$top/lib/actd/"
 for jar in cli/target/tools/lib/*.jar; do
     name=${jar##*/}
     if cmp -s "$jar" "$top/lib/actd/lib/$name"; then
-        ln -s "../../actd/lib/$name" "$top/lib/tools/lib/"
+        echo "../../actd/lib/$name" >>"$top/lib/tools/shared-jars" # Jib would replace a link with a copy
     else
         cp "$jar" "$top/lib/tools/lib/"
     fi
 done
-cp "$out"/rocksdbjni-*.jar "$top/lib/actd/lib/" # without native libraries
+rm -f "$top"/lib/tools/lib/error_prone_annotations-* # for compilers only; the bill of materials has the version of the server
 cp node/src/main/scripts/find-jdk.sh cli/src/main/scripts/tool.sh "$top/lib/scripts/"
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp cli/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"

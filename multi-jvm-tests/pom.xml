@@ -7,6 +7,7 @@
   <description>Real processes under real clients and real faults</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- actd: the packaged product. etcd: the etcd of testing/bench/get-etcd, to check the tests themselves. -->
     <target>actd</target>
     <actd.command>${project.basedir}/../bin/actd</actd.command>

@@ -7,6 +7,7 @@
   <description>Programs of one page each that use the client and the Pekko modules</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- As in actd-pekko. -->
     <pekko.version>1.2.1</pekko.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>

@@ -7,8 +7,8 @@
   <description>A client of actd and etcd for Java, and recipes: locks, elections, queues. One jar without dependencies</description>
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-    <maven.source.skip>false</maven.source.skip>
+    <doclint>all,-missing</doclint>
+    <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
   </properties>
   <dependencies>
     <dependency>

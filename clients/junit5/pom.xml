@@ -7,8 +7,8 @@
   <description>A real store inside the JVM of a test, with a class loader of its own</description>
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-    <maven.source.skip>false</maven.source.skip>
+    <doclint>all,-missing</doclint>
+    <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. -->
     <test.reuse.jvms>false</test.reuse.jvms>
   </properties>

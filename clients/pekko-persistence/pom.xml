@@ -8,8 +8,8 @@
 
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-    <maven.source.skip>false</maven.source.skip>
+    <doclint>all,-missing</doclint>
+    <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- As in actd-pekko. -->
     <pekko.version>1.2.1</pekko.version>
   </properties>

@@ -8,8 +8,8 @@
 
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-    <maven.source.skip>false</maven.source.skip>
+    <doclint>all,-missing</doclint>
+    <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- The newest version with all modules. Applications use their own version, because Pekko refuses to start with mixed ones. -->
     <pekko.version>1.2.1</pekko.version>
   </properties>

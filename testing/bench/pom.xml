@@ -5,6 +5,7 @@
   <artifactId>actd-bench</artifactId>
   <name>actd bench</name>
   <description>Benchmarks, side by side with etcd</description>
+  <properties><maven.deploy.skip>true</maven.deploy.skip></properties>
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId></dependency>

@@ -6,7 +6,7 @@
   <name>actd simulation</name>
   <description>Deterministic simulation of a whole cluster on one thread in virtual time</description>
   <!-- Most objects of a simulation are short-lived. -->
-  <properties><test.gc.args>-XX:+UseSerialGC -Xmn512m</test.gc.args></properties>
+  <properties><test.gc.args>-XX:+UseSerialGC -Xmn512m</test.gc.args><maven.deploy.skip>true</maven.deploy.skip></properties>
 
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>

@@ -1,7 +1,7 @@
 # See docs/operations/kubernetes.md.
 
 image:
-  # Required: an image that was built from deploy/Containerfile.
+  # Required: the repository to which you pushed actd's image.
   repository: ""
   # Empty: the chart's appVersion. May end with @sha256:DIGEST.
   tag: ""

@@ -16,6 +16,7 @@ run() {
 
     # The cache is valid only with the jars of the training run, in the same order.
     jars=$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
+    for jar in $(shared_jars "$dist"); do jars=$jars:$dist/lib/$jar; done
     cache=
     if aot_cache_is_valid "$dist"; then
         if [ -r "$dist/$tool.aot" ]; then cache=-XX:AOTCache=$dist/$tool.aot

@@ -42,7 +42,7 @@ spec:
 {{/* The common fields of a container. Takes (list $ RESOURCES). */}}
 {{- define "actd.container" -}}
 {{- $ := first . }}
-{{- $repository := required "set image.repository to an image that was built from deploy/Containerfile" $.Values.image.repository -}}
+{{- $repository := required "set image.repository to the repository that has actd's image" $.Values.image.repository -}}
 image: "{{ $repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
 imagePullPolicy: {{ $.Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError

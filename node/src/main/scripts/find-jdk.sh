@@ -39,10 +39,15 @@ if [ -z "$jdk" ] && on_path=$(command -v java 2>/dev/null); then
     [ -n "$jdk" ] || consider_jdk "$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')"
 fi
 
-# Prints the inputs of an AOT cache in directory $1: the JDK's version, and the names and sizes of the jars in $1/lib.
+# Prints the jars of the server that the tools in directory $1 of a release use too, relative to $1/lib.
+shared_jars() {
+    [ ! -r "$1/shared-jars" ] || cat "$1/shared-jars"
+}
+
+# Prints the inputs of an AOT cache in directory $1: the JDK's version, and the names and sizes of the jars.
 aot_inputs() {
     cat "$jdk/release"
-    (export LC_ALL=C && cd "$1/lib" && wc -c ./*)
+    (export LC_ALL=C && cd "$1/lib" && wc -c ./* $(shared_jars ..))
 }
 
 # Whether the AOT cache in directory $1 was created by this JDK from the current jars. Before 25.0.4, JDK 25 runs the cached classes
@@ -50,5 +55,6 @@ aot_inputs() {
 aot_cache_is_valid() {
     [ -r "$1/aot-inputs" ] || return 1
     for jar in "$1"/lib/*; do [ ! "$jar" -nt "$1/aot-inputs" ] || return 1; done
-    aot_inputs "$1" | cmp -s - "$1/aot-inputs"
+    for jar in $(shared_jars "$1"); do [ ! "$1/lib/$jar" -nt "$1/aot-inputs" ] || return 1; done
+    [ "$(aot_inputs "$1")" = "$(cat "$1/aot-inputs")" ] # small container images have no cmp
 }

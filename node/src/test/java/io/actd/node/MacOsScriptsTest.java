@@ -146,15 +146,17 @@ class MacOsScriptsTest {
                 sh '%1$s/deploy/copy-documentation.sh' .
                 cp '%1$s'/deploy/*.sh '%1$s/deploy/actd-warm' deploy
                 mvn
-                mkdir deploy/target && echo pkg:npm/preact >deploy/target/bom.json && : >deploy/target/rocksdbjni-1.jar
+                mkdir deploy/target && echo pkg:npm/preact >deploy/target/bom.json && : >cli/target/tools/lib/b.jar
                 sh deploy/stage.sh
                 mv deploy/target/stage release
                 sh release/bin/actd-warm
-                test -L release/lib/tools/lib/a.jar
+                test ! -e release/lib/tools/lib/a.jar
                 grep a.jar release/lib/tools/aot-inputs
                 sh release/bin/actd
+                sh release/bin/actdctl
                 """.formatted(ROOT));
-        assertTrue(output.contains("/release/lib/actd/lib/rocksdbjni-1.jar io.actd.node.Main"), output);
+        assertTrue(output.contains("/release/lib/actd/lib/a.jar io.actd.node.Main"), output);
+        assertTrue(output.contains("/release/lib/tools/lib/../../actd/lib/a.jar io.actd.cli"), output);
     }
 
     @ParameterizedTest

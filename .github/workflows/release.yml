@@ -1,0 +1,43 @@
+# Builds and tests the release of a tag vVERSION, and attaches its files to a draft. It uploads nothing to a registry.
+name: Release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: read
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25}
+      - name: Check the version, and fill in the address of the repository
+        run: |
+          grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
+          sed -i "s|https://example.org/actd|$GITHUB_SERVER_URL/$GITHUB_REPOSITORY|" pom.xml
+      - name: Build
+        run: mvn -B -Prelease ${MAVEN_GPG_KEY:+-Psign} -DskipTests clean deploy
+        env:
+          MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
+      - name: Run the README's commands from the archive and the image
+        run: >
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" mvn -B -Dfast -pl multi-jvm-tests -am verify
+          -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dexcluded.tags=none -Dit.test=ReleaseIT
+      - uses: actions/upload-artifact@v5
+        with: {name: release, path: deploy/target/release, compression-level: 0, if-no-files-found: error}
+  draft:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v6
+        with: {name: release}
+      - run: gh release create "$GITHUB_REF_NAME" ./* --draft --verify-tag --title "actd ${GITHUB_REF_NAME#v}" --notes "See CHANGELOG.md."
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}

@@ -1,0 +1,91 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Packs a release. pom.xml runs these Ant targets, and sets their properties. Modes and times do not depend on the build host. -->
+<project name="release">
+  <property name="name" value="actd-${project.version}"/>
+  <property name="prefix" location="${release.directory}/${name}"/>
+  <property name="grpc.jar" value="grpc-netty-shaded-${grpc.java.version}.jar"/>
+  <property name="rocksdb.jar" value="rocksdbjni-${rocksdb.version}.jar"/>
+
+  <presetdef name="set-time"><touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/></presetdef>
+  <presetdef name="dated-zip"><zip modificationtime="${project.build.outputTimestamp}"/></presetdef>
+
+  <!-- Collects the native libraries of a platform in target/PLATFORM, and packs them with target/stage. -->
+  <macrodef name="archive">
+    <attribute name="platform"/>
+    <attribute name="os" description="as Netty calls it"/>
+    <attribute name="arch" description="as Netty calls it"/>
+    <attribute name="storage" description="the files of the storage engines"/>
+    <sequential>
+      <delete dir="target/@{platform}"/>
+      <copy todir="target/@{platform}/lib/actd">
+        <fileset dir="target/all-platforms" includes="@{storage} lib/*-@{os}-@{arch}.jar"/>
+      </copy>
+      <dated-zip destfile="target/@{platform}/lib/actd/lib/${grpc.jar}">
+        <zipfileset src="target/all-platforms/lib/${grpc.jar}" excludes="META-INF/native/**"/>
+        <restrict>
+          <zipfileset src="target/all-platforms/lib/${grpc.jar}" includes="META-INF/native/*_@{arch}.*"/>
+          <name name="*.${suffix.@{os}}"/>
+        </restrict>
+      </dated-zip>
+      <set-time><fileset dir="target/@{platform}"/></set-time>
+      <tar destfile="${prefix}-@{platform}.tar.gz" compression="gzip" longfile="gnu">
+        <tarfileset dir="target" includes="${name}"/>
+        <tarfileset prefix="${name}" dir="target/stage" includes="bin/*" filemode="755"/>
+        <tarfileset prefix="${name}" dir="target/stage" excludes="bin/*"/>
+        <tarfileset prefix="${name}" dir="target/@{platform}" includes="lib/actd/*/*"/>
+      </tar>
+      <fail message="The archive for @{platform} has more than ${archive.max.bytes} bytes">
+        <condition><length file="${prefix}-@{platform}.tar.gz" when="greater" length="${archive.max.bytes}"/></condition>
+      </fail>
+    </sequential>
+  </macrodef>
+  <property name="suffix.linux" value="so"/>
+  <property name="suffix.osx" value="jnilib"/>
+
+  <!-- Leaves in target/stage what all platforms have in common. -->
+  <target name="stage">
+    <!-- Maven does not know that htm's jar contains Preact, and the jar does not say which version. -->
+    <replaceregexp file="target/bom.json" encoding="UTF-8" flags="m" match='^  "components" : \[$'
+                   replace='\0{"type":"library","bom-ref":"pkg:npm/preact","name":"preact","purl":"pkg:npm/preact","description":"Bundled in org.mvnpm:htm","licenses":[{"license":{"id":"MIT"}}]},'/>
+    <exec executable="sh" failonerror="true"><arg file="stage.sh"/></exec>
+    <replaceregexp file="target/stage/deploy/helm/actd/Chart.yaml" encoding="UTF-8" flags="gm"
+                   match="^(version|appVersion): .*" replace='\1: "${project.version}"'/>
+    <delete dir="target/all-platforms"/>
+    <move todir="target/all-platforms">
+      <fileset dir="target/stage/lib/actd" includes="native/* lib/${grpc.jar} lib/${rocksdb.jar} lib/leveldbjni-linux64-* lib/*-boringssl-static-*"/>
+    </move>
+    <!-- The launchers load the storage engines from lib/actd/native, not from jars. -->
+    <dated-zip destfile="target/stage/lib/actd/lib/${rocksdb.jar}">
+      <zipfileset src="target/all-platforms/lib/${rocksdb.jar}" excludes="librocksdbjni-*"/>
+    </dated-zip>
+    <!-- The tools use the BoringSSL in the jar of gRPC. -->
+    <replaceregexp file="target/stage/lib/tools/shared-jars" flags="g" match=".*(leveldbjni-linux64|boringssl-static)-.*\n" replace=""/>
+    <mkdir dir="target/${name}"/> <!-- without an entry, the top directory of an archive would get its mode from the umask -->
+    <set-time><fileset dir="target" includes="${name} stage/**"/></set-time>
+    <!-- For Jib. -->
+    <mkdir dir="target/classes"/>
+    <mkdir dir="target/volumes/data"/>
+  </target>
+
+  <target name="archives" depends="stage">
+    <delete dir="${release.directory}"/>
+    <copy file="target/bom.json" tofile="${prefix}.cdx.json"/>
+    <archive platform="linux-amd64" os="linux" arch="x86_64" storage="native/*-linux64* native/libleveldbjni.so"/>
+    <archive platform="linux-arm64" os="linux" arch="aarch_64" storage="native/*-linux-aarch64*"/>
+    <archive platform="darwin-amd64" os="osx" arch="x86_64" storage="native/*-osx-x86_64*"/>
+    <archive platform="darwin-arm64" os="osx" arch="aarch_64" storage="native/*-osx-arm64*"/>
+    <tar destfile="${prefix}.tgz" compression="gzip"><fileset dir="target/stage/deploy/helm"><type type="file"/></fileset></tar>
+  </target>
+
+  <target name="maven-bundle">
+    <dated-zip destfile="${prefix}-maven.zip" compress="false">
+      <fileset dir="${staging.directory}" includes="**/${project.version}/*" excludes="**/*-tests.jar*"/>
+    </dated-zip>
+  </target>
+
+  <target name="checksums" depends="maven-bundle">
+    <delete dir="target/checksums"/>
+    <checksum algorithm="SHA-256" todir="target/checksums" pattern="{0}  {1}"><fileset dir="${release.directory}"/></checksum>
+    <concat destfile="${release.directory}/SHA256SUMS"><fileset dir="target/checksums"/></concat>
+  </target>
+</project>
