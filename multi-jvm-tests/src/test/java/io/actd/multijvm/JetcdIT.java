@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.testkit.Etcd;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
@@ -382,7 +384,7 @@ class JetcdIT {
         assertEquals(
                 "http://" + server.endpoint(),
                 members.get(0).getClientURIs().get(0).toString());
-        assertEquals("3.7.1", status.getVersion());
+        assertEquals(ServerUnderTest.underTest() == ServerUnderTest.ETCD ? Etcd.VERSION : "3.7.1", status.getVersion());
     }
 
     private void assertRejected(String text, CompletableFuture<?> response) {

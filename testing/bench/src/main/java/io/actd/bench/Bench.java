@@ -28,7 +28,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--etcd",
             description = "etcd's binary, which testing/bench/get-etcd builds (default: ${DEFAULT-VALUE})",
-            defaultValue = "target/etcd-3.7.1/etcd")
+            defaultValue = "target/etcd-3.7.4/etcd")
     private String etcd = "";
 
     @Option(names = "--members", description = "members of each cluster (default: ${DEFAULT-VALUE})")

@@ -9,14 +9,19 @@ import org.junit.jupiter.api.Assumptions;
  * never used.
  */
 public final class Etcd {
+    /** The default version of {@code testing/bench/get-etcd}. */
+    public static final String VERSION = "3.7.4";
+
     private Etcd() {}
 
     /** The absolute path of {@code etcd}, {@code etcdctl} or {@code etcdutl}. Skips the calling test if it is not built. */
     public static String binary(String name) {
         // Tests run in their module's directory, which is one or two levels below the root.
         var root = Path.of(Files.exists(Path.of("../bin/actd")) ? ".." : "../..");
-        var binary =
-                root.resolve("target/etcd-3.7.1").resolve(name).toAbsolutePath().normalize();
+        var binary = root.resolve("target/etcd-" + VERSION)
+                .resolve(name)
+                .toAbsolutePath()
+                .normalize();
         Assumptions.assumeTrue(
                 Files.isExecutable(binary), "etcd is not built: install Go and run testing/bench/get-etcd");
         return binary.toString();
