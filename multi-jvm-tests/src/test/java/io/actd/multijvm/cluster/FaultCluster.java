@@ -7,6 +7,7 @@ import io.actd.multijvm.report.TestCounters;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.testkit.MemberFlags;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,6 +148,9 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         boolean hasOwnLoad = dedicated || diskMebibytes > 0;
         if (!hasOwnLoad) {
             started.addConcurrentRequests(IN_FLIGHT);
+        }
+        if (program == ServerUnderTest.ACTD) {
+            started.quotaWriters();
         }
         return started.awaitWrites(100);
     }
@@ -413,6 +417,9 @@ public final class FaultCluster implements AfterTestExecutionCallback, AfterEach
         } finally {
             TestCounters.addRun(verifier != null, running.recorder().count());
             if (processes().isSecure()) TestCounters.add("runs with TLS and authentication", 1);
+            if (MemberFlags.isManaged(members().getFirst().config().extraFlags()))
+                TestCounters.add("runs with managed membership", 1);
+            running.extensionCounts().forEach(TestCounters::add);
             faults.forEach((kind, seen) -> TestCounters.add(kind.row(), seen));
         }
         if (verifier != null) {

@@ -29,8 +29,11 @@ public final class HistoryRecorder {
             Status.Code.OUT_OF_RANGE);
 
     /** Errors that also mean that the request was not executed, although their status codes have other meanings, too. */
-    private static final Set<String> REJECTION_TEXTS =
-            Set.of("etcdserver: too many requests", "etcdserver: mvcc: database space exceeded");
+    private static final Set<String> REJECTION_TEXTS = Set.of(
+            "etcdserver: too many requests",
+            "etcdserver: mvcc: database space exceeded",
+            EtcdError.QUOTA_EXCEEDED.text(),
+            EtcdError.UNDO_CONFLICT.text());
 
     private final List<Operation> operations = new ArrayList<>(); // guarded by this
     private final List<Long> writesDone = new ArrayList<>(); // guarded by this; times, ascending
@@ -64,13 +67,20 @@ public final class HistoryRecorder {
      */
     CallOutcome onFailure(int client, String server, Message request, long begin, Status status) {
         String why = Optional.ofNullable(status.getDescription()).orElse("");
-        boolean rejected = REJECTION_CODES.contains(status.getCode()) || REJECTION_TEXTS.contains(why);
+        boolean rejected = isRejection(status);
         if (rejected) {
             add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Failure(why)));
         } else if (!(request instanceof RangeRequest)) { // a read without a response proves nothing
             add(new Operation(client, server, request, begin, Long.MAX_VALUE, new Operation.Unknown()));
         }
         return rejected ? CallOutcome.REJECTED : CallOutcome.UNKNOWN;
+    }
+
+    /** Whether the status means that the request was not executed. */
+    static boolean isRejection(Status status) {
+        String why = status.getDescription() + ": "; // a detail may follow the text
+        return REJECTION_CODES.contains(status.getCode())
+                || REJECTION_TEXTS.stream().anyMatch(text -> why.startsWith(text + ": "));
     }
 
     private synchronized void add(Operation operation) {

@@ -9,6 +9,7 @@ import io.actd.testkit.check.KvHash;
 import io.actd.testkit.check.LeaseExpiryChecker;
 import io.actd.testkit.check.MvccModel;
 import io.actd.testkit.check.Operation;
+import io.actd.testkit.check.QuotaChecker;
 import io.actd.testkit.check.RevisionOrderChecker;
 import io.actd.testkit.check.WindowedLinearizabilityChecker;
 import java.time.Duration;
@@ -43,6 +44,7 @@ public final class HistoryVerifier {
                 WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MAX_WINDOWS);
         this.windows = search.windows();
         problems.addAll(search.failures());
+        QuotaChecker.check(history.log(), load.usages()).forEach(violation -> problems.add(violation.toString()));
         problems.addAll(load.leases().violations(history));
         problems.addAll(load.problemsOfJetcd(history.log()));
         LeaseExpiryChecker.Result lateness =

@@ -11,15 +11,20 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.ExpiringPuts;
+import io.actd.testkit.check.ExtensionCounts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaderTerms;
+import io.actd.testkit.check.QuotaChecker;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class Load {
     private static final int WRITERS = 3;
     private static final int LEASE_HOLDERS = 3;
+    private static final int QUOTA_WRITERS = 2;
     private static final int FLOOD_KEYS = 100;
     private static final int PROBES_A_SECOND = 40;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -45,6 +51,7 @@ public final class Load {
     private final WatchLoad watches;
     private final List<Thread> clients = new ArrayList<>();
     private final List<Thread> bulk = new ArrayList<>();
+    private final List<QuotaWriter> quotaWriters = new ArrayList<>();
     private final CompactingClient compactor;
     private volatile @Nullable JetcdApplication jetcd;
     private Duration leaseDelay = Duration.ZERO;
@@ -139,6 +146,38 @@ public final class Load {
         RecordingClient client = new RecordingClient(recorder.nextClient(), servers, 0, recorder);
         start("expiring writer", client, new ExpiringWriter(client)::putOne);
         return this;
+    }
+
+    /** Adds clients that write and undo under a quota, and retry with request IDs. */
+    public Load quotaWriters() {
+        for (int i = 0; i < QUOTA_WRITERS; i++) {
+            var client = new RecordingClient(recorder.nextClient(), servers, i, recorder);
+            var writer = new QuotaWriter(client, random.split(), () -> clientsStopped);
+            quotaWriters.add(writer);
+            start("quota writer", client, writer::runRound);
+        }
+        return this;
+    }
+
+    List<QuotaChecker.Reading> usages() {
+        return quotaWriters.stream().flatMap(QuotaWriter::readings).toList();
+    }
+
+    /** How often the clients have used actd's extensions, by the rows of {@code docs/design/test-results.md}. */
+    public Map<String, Long> extensionCounts() {
+        var counts = new TreeMap<>(ExtensionCounts.of(recorder.ofThisTest()).rows());
+        counts.put("quota usages checked", (long) usages().size());
+        counts.put(
+                "writes repeated with a request ID",
+                quotaWriters.stream().mapToLong(QuotaWriter::repeated).sum());
+        return counts;
+    }
+
+    /** Waits until none of the {@link #extensionCounts} is 0, if the load uses the extensions. */
+    public void awaitExtensionsUsed() {
+        if (quotaWriters.isEmpty()) return;
+        Await.pollSlowly("every extension is used", TIMEOUT, () -> Optional.of(extensionCounts())
+                .filter(counts -> !counts.containsValue(0L)));
     }
 
     /** Adds an application that uses jetcd to write, read, watch all keys and hold leases. */

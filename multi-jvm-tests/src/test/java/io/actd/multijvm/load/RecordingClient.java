@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,12 @@ final class RecordingClient implements AutoCloseable {
     <Q extends Message, R extends Message> CallOutcome call(
             MethodDescriptor<Q, R> method, Q request, Metadata headers) {
         var connection = connection();
-        var outcome = recorder.call(number, identity(), request, () -> connection.call(method, request, headers));
+        return record(request, () -> connection.call(method, request, headers));
+    }
+
+    /** Records what the supplier does as one call. */
+    CallOutcome record(Message request, Supplier<Message> call) {
+        var outcome = recorder.call(number, identity(), request, call);
         if (outcome.isKnown()) failures = 0;
         return outcome;
     }

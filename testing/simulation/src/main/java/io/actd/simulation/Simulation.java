@@ -36,6 +36,7 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaseChecker;
+import io.actd.testkit.check.QuotaChecker;
 import io.actd.testkit.check.RevisionOrderChecker;
 import io.actd.testkit.check.WindowedLinearizabilityChecker;
 import java.nio.file.Path;
@@ -277,6 +278,8 @@ public final class Simulation {
 
     private void check(History history) {
         for (var violation : RevisionOrderChecker.check(history))
+            reportViolation(violation.rule() + " " + violation.evidence());
+        for (var violation : QuotaChecker.check(history.log(), recorder.usages()))
             reportViolation(violation.rule() + " " + violation.evidence());
         var windows = WindowedLinearizabilityChecker.check(history, MIN_WINDOW_OPERATIONS);
         searchedWindows = windows.windows();

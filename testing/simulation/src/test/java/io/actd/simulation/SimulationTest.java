@@ -83,6 +83,10 @@ class SimulationTest {
                 CoverageEvent.CALL_SHED,
                 CoverageEvent.CALL_QUEUED,
                 CoverageEvent.WRITE_DEDUPLICATED,
+                CoverageEvent.PUT_WITH_TTL,
+                CoverageEvent.UNDONE,
+                CoverageEvent.QUOTA_EXCEEDED,
+                CoverageEvent.USAGE_READ,
                 CoverageEvent.LOCK_CONTENDED,
                 CoverageEvent.RANGE_STREAMED)) assertTrue(summary.times(event) > 0, event + " never occurred");
     }

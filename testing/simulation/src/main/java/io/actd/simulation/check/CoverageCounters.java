@@ -6,6 +6,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.ExtensionCounts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaseHistory;
 import io.actd.testkit.check.Operation;
@@ -31,6 +32,11 @@ public final class CoverageCounters {
         history.operations().forEach(counters::add);
         history.watches().forEach(counters::add);
         leases.forEach(counters::add);
+        var extensions = ExtensionCounts.of(history.operations());
+        counters.counts.put(CoverageEvent.PUT_WITH_TTL, extensions.expiringPuts());
+        counters.counts.put(CoverageEvent.UNDONE, extensions.undos());
+        counters.counts.put(CoverageEvent.QUOTA_EXCEEDED, extensions.quotaRejections());
+        counters.counts.values().removeIf(count -> count == 0);
         return counters.counts;
     }
 

@@ -24,6 +24,14 @@ public enum CoverageEvent {
     QUEUED_CLIENT_VANISHED,
     /** A write with a request ID succeeded a second time. */
     WRITE_DEDUPLICATED,
+    /** A put with a TTL succeeded. */
+    PUT_WITH_TTL,
+    /** An undo changed keys. */
+    UNDONE,
+    /** A quota rejected a write. */
+    QUOTA_EXCEEDED,
+    /** A client read the usage of a quota. */
+    USAGE_READ,
     /** A client held a lock for which another one waited. */
     LOCK_CONTENDED,
     /** A transaction was rejected. */

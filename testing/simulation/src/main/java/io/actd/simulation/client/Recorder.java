@@ -9,11 +9,13 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.extension.UndoRequest;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.LeaseHistory;
 import io.actd.testkit.check.Operation;
+import io.actd.testkit.check.QuotaChecker;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -35,6 +37,7 @@ public final class Recorder {
             PutRequest.class,
             DeleteRangeRequest.class,
             TxnRequest.class,
+            UndoRequest.class,
             CompactionRequest.class,
             LeaseRevokeRequest.class);
 
@@ -42,6 +45,7 @@ public final class Recorder {
     private final List<Operation> operations = new ArrayList<>();
     private final List<History.Watch> watches = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
+    private final List<QuotaChecker.Reading> usages = new ArrayList<>();
     private final Set<Long> expirableLeases = new HashSet<>();
     private final Map<CoverageEvent, Long> coverage = new EnumMap<>(CoverageEvent.class);
     private int clients;
@@ -101,7 +105,9 @@ public final class Recorder {
             case CallResult.Unknown unknown -> new Operation.Unknown();
             case CallResult.Failure dropped when dropped.is(EtcdError.RESPONSE_DROPPED) -> new Operation.Unknown();
             case CallResult.Failure(var status) ->
-                NOT_EXECUTED.contains(status.code()) || result.is(EtcdError.TOO_MANY_REQUESTS)
+                NOT_EXECUTED.contains(status.code())
+                                || result.is(EtcdError.TOO_MANY_REQUESTS)
+                                || result.is(EtcdError.UNDO_CONFLICT)
                         ? new Operation.Failure(status.message())
                         : new Operation.Unknown();
         };
@@ -123,6 +129,11 @@ public final class Recorder {
 
     void recordLease(LeaseHistory lease) {
         leases.add(lease);
+    }
+
+    void recordUsage(QuotaChecker.Reading reading) {
+        usages.add(reading);
+        count(CoverageEvent.USAGE_READ);
     }
 
     void recordExpirable(long leaseId) {
@@ -152,5 +163,10 @@ public final class Recorder {
     /** Returns the ids of all granted leases. */
     public Set<Long> expirableLeases() {
         return expirableLeases;
+    }
+
+    /** Returns the usage of quotas as clients have read it. */
+    public List<QuotaChecker.Reading> usages() {
+        return usages;
     }
 }

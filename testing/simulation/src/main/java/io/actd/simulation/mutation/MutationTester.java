@@ -107,7 +107,7 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
     }
 
     /** Compiles only the changed files; all other classes come from the class path. */
-    private Path compile(Mutant mutant) throws IOException {
+    Path compile(Mutant mutant) throws IOException {
         var directory = scratch.resolve(mutant.name());
         var classes = Files.createDirectories(directory.resolve("classes"));
         List<String> arguments =

@@ -39,6 +39,13 @@ class MutationTesterTest {
             assertNotEquals(Files.readString(ROOT.resolve(changed.getKey())), changed.getValue(), mutant.name());
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void everyMutant_compiles(Mutant mutant) throws IOException {
+        new MutationTester(ROOT, scratch, Duration.ZERO).compile(mutant);
+    }
+
     /** Tests that the simulation can find a bug at all. */
     @Tag("soak")
     @Test

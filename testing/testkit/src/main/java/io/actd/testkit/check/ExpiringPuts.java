@@ -19,7 +19,7 @@ import java.util.Map;
  */
 public final class ExpiringPuts {
     private static final Duration TTL = Duration.ofSeconds(2);
-    private static final ByteString PREFIX = ByteString.copyFromUtf8("ttl/");
+    static final ByteString PREFIX = ByteString.copyFromUtf8("ttl/");
     private static final ByteString SEQUENTIAL = ByteString.copyFromUtf8("ttl/sequential/");
 
     /** Stands in for the lease of a put that was applied without one, so that its event is reported as wrong. */

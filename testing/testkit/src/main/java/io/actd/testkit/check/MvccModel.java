@@ -19,6 +19,8 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ public final class MvccModel {
 
     /** The response to a request, with only the revision in its header, and the events that the request produces. */
     public record Applied(Message response, List<Event> events) {
-        /** The result of a request that names a future revision. */
+        /** The result of a request that names a future revision, or of an undo whose guard fails. */
         static final Applied REJECTED = new Applied(Empty.getDefaultInstance(), List.of());
     }
 
@@ -85,7 +87,7 @@ public final class MvccModel {
     public Applied evaluate(Message request) {
         Execution execution = new Execution();
         Message response = execution.run(request);
-        return execution.readsFutureRevision ? Applied.REJECTED : new Applied(response, execution.events);
+        return execution.rejected ? Applied.REJECTED : new Applied(response, execution.events);
     }
 
     /** The key-values of a range at a revision, ascending by key (spec RG-5). */
@@ -115,7 +117,7 @@ public final class MvccModel {
     private final class Execution {
         private final long begin = revision();
         private final List<Event> events = new ArrayList<>();
-        private boolean readsFutureRevision; // spec RG-4, TX-9
+        private boolean rejected;
 
         Message run(Message request) {
             return switch (request) {
@@ -123,6 +125,7 @@ public final class MvccModel {
                 case RangeRequest range -> range(range);
                 case DeleteRangeRequest delete -> delete(delete);
                 case TxnRequest txn -> txn(txn);
+                case UndoRequest undo -> undo(undo);
                 case LeaseRevokeRequest revoke -> revoke(revoke);
                 case CompactionRequest compaction -> compacted();
                 default ->
@@ -184,7 +187,7 @@ public final class MvccModel {
         }
 
         RangeResponse range(RangeRequest request) {
-            readsFutureRevision |= request.getRevision() > begin;
+            rejected |= request.getRevision() > begin; // spec RG-4, TX-9
             List<KeyValue> keyValues = request.getRevision() > 0
                     ? keyValues(request.getKey(), request.getRangeEnd(), request.getRevision())
                     : current(request.getKey(), request.getRangeEnd());
@@ -202,6 +205,31 @@ public final class MvccModel {
                     .filter(keyValue -> keyValue.getLease() == request.getID())
                     .forEach(this::delete);
             return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
+        }
+
+        /** For keys without leases. */
+        UndoResponse undo(UndoRequest request) {
+            var response = UndoResponse.newBuilder();
+            for (var changes : history.tailMap(request.getKey()).values()) {
+                var last = changes.getLast().getKv();
+                if (!KeyRange.contains(request.getKey(), request.getRangeEnd(), last.getKey())) break;
+                rejected |= last.getModRevision() > request.getUnchangedSince();
+                var now = live.get(last.getKey());
+                var then = keyValues(last.getKey(), ByteString.EMPTY, request.getToRevision());
+                if (then.isEmpty()) {
+                    if (now == null) continue;
+                    delete(now);
+                    response.setDeleted(response.getDeleted() + 1);
+                } else if (now == null || !now.getValue().equals(then.getFirst().getValue())) {
+                    put(PutRequest.newBuilder()
+                            .setKey(last.getKey())
+                            .setValue(then.getFirst().getValue())
+                            .build());
+                    if (now == null) response.setCreated(response.getCreated() + 1);
+                    else response.setUpdated(response.getUpdated() + 1);
+                }
+            }
+            return response.setHeader(header()).build();
         }
 
         /** A compaction changes nothing in this model. */

@@ -9,6 +9,7 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.extension.UndoResponse;
 
 /**
  * One call of one client: its request, its times, and its outcome as far as the client knows it.
@@ -16,7 +17,7 @@ import io.actd.protocol.api.TxnResponse;
  * <p>Times are nanoseconds of one clock for all clients.
  *
  * @param server name of the member that was called; empty if there is only one
- * @param request a Range, Put, DeleteRange, Txn, LeaseRevoke or Compaction request
+ * @param request a Range, Put, DeleteRange, Txn, Undo, LeaseRevoke or Compaction request
  * @param callNanos taken before the request was sent
  * @param returnNanos taken after the response came; {@link Long#MAX_VALUE} if none came
  */
@@ -75,6 +76,7 @@ public record Operation(int client, String server, Message request, long callNan
     static boolean modifiedStore(Message response) {
         return switch (response) {
             case PutResponse ignored -> true;
+            case UndoResponse undo -> undo.getCreated() + undo.getUpdated() + undo.getDeleted() > 0;
             case DeleteRangeResponse delete -> delete.getDeleted() > 0;
             case TxnResponse txn -> txn.getResponsesList().stream().anyMatch(Operation::modifiedStore);
             default -> false;

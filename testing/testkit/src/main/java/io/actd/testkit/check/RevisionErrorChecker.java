@@ -6,6 +6,7 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.extension.UndoRequest;
 import io.actd.testkit.check.History.Rule;
 import io.actd.testkit.check.History.Violation;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class RevisionErrorChecker {
         return switch (request) {
             case RangeRequest range -> LongStream.of(range.getRevision()).filter(revision -> revision > 0);
             case CompactionRequest compaction -> LongStream.of(compaction.getRevision());
+            case UndoRequest undo -> LongStream.of(undo.getToRevision(), undo.getUnchangedSince());
             case TxnRequest txn ->
                 Stream.of(txn.getSuccessList(), txn.getFailureList())
                         .flatMap(List::stream)

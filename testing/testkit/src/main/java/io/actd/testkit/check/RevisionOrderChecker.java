@@ -177,9 +177,15 @@ public final class RevisionOrderChecker {
         for (Event event : events) {
             Operation owner = byValue.get(identity(event));
             if (event.getType() == Event.EventType.PUT && owner != null) {
-                return Optional.of(owner);
+                if (!executed.contains(owner)) return Optional.of(owner);
+                // Only an undo may write a value again.
+                return unknownWriter(revision, events).or(() -> Optional.of(owner));
             }
         }
+        return unknownWriter(revision, events);
+    }
+
+    private Optional<Operation> unknownWriter(long revision, List<Event> events) {
         return unknownDeletes.findWriter(
                 revision,
                 operation -> completed.before(operation.callNanos()) < revision && produces(operation, events),

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Deletes of unknown outcome. A delete has no unique value, so several of them could have made the same revision. This
+ * Deletes and undos of unknown outcome. They have no unique value, so several of them could have made the same revision. This
  * class maintains a bipartite matching of deletes and revisions, and revises an earlier choice if a later revision
  * needs it.
  */
