@@ -44,6 +44,11 @@ final class RealProcesses {
     private static final String ENGINE_TESTS =
             "CrashIT,PowerLostIT,SingleMemberPowerLostIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
 
+    /** The average for {@code RepeatedKillsIT} at scale 1. */
+    private static final int KILLS_PER_SCALE = 33;
+
+    private static final int MAX_KILLS_SCALE = 4;
+
     private final Path project;
     private final Path target;
     private final SoakReport report;
@@ -51,20 +56,20 @@ final class RealProcesses {
     private final Duration timeout;
 
     /** @param project the project's directory */
-    RealProcesses(Path project) {
-        this(project, "mvn", COMMAND_TIMEOUT);
+    RealProcesses(Path project, SoakReport report) {
+        this(project, report, "mvn", COMMAND_TIMEOUT);
     }
 
     /**
      * @param maven the program that runs a round
      * @param timeout the maximum time for a command
      */
-    RealProcesses(Path project, String maven, Duration timeout) {
+    RealProcesses(Path project, SoakReport report, String maven, Duration timeout) {
         this.maven = maven;
         this.project = project;
         this.timeout = timeout;
         this.target = project.resolve("multi-jvm-tests").resolve("target");
-        this.report = new SoakReport(project);
+        this.report = report;
     }
 
     /** Packages actd, then runs rounds of the matching tests for that time; returns true if nothing failed. */
@@ -74,12 +79,7 @@ final class RealProcesses {
             System.out.println("multi-JVM tests: no class name matches " + tests);
             return false;
         }
-        var packaging = "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
-        var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
-        if (!succeeds(packaging, log)) {
-            System.out.println("multi-JVM tests: packaging failed, see " + log);
-            return false;
-        }
+        if (!build()) return false;
         long terminate = System.nanoTime() + (long) (seconds * 1e9);
         var rounds = new Rounds(selected, firstSeed);
         boolean ok = true;
@@ -89,6 +89,32 @@ final class RealProcesses {
             rounds.recordDuration(round.get(), (System.nanoTime() - startNanos) / 1e9);
         }
         return ok;
+    }
+
+    /** Packages actd; returns true if that succeeded. */
+    boolean build() throws IOException {
+        var packaging = "mvn -B -q -Dfast -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
+        var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
+        boolean ok = succeeds(packaging, log);
+        if (!ok) System.out.println("multi-JVM tests: packaging failed, see " + log);
+        return ok;
+    }
+
+    /** Runs rounds of {@code RepeatedKillsIT} until the report has this many kills, or a round adds none; returns true if nothing failed. */
+    boolean killUntil(long total, long firstSeed) throws IOException {
+        boolean ok = true;
+        for (long seed = firstSeed; kills() < total; seed++) {
+            long before = kills();
+            int scale = Math.clamp(Math.ceilDiv(total - before, KILLS_PER_SCALE), 1, MAX_KILLS_SCALE);
+            ok &= run(new Round(seed, List.of("RepeatedKillsIT"), scale));
+            if (kills() == before) return false;
+        }
+        return ok;
+    }
+
+    /** The number of kills in the report. */
+    long kills() throws IOException {
+        return report.total(SoakReport.Environment.REAL_PROCESSES, SoakReport.KILLED);
     }
 
     private static Optional<Round> next(Rounds rounds, long endNanos) {

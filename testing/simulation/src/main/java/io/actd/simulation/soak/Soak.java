@@ -4,10 +4,12 @@ import io.actd.simulation.InjectedBug;
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
 import io.actd.simulation.WalCorruptionCheck;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.runner.FailurePrinter;
 import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
+import io.actd.testkit.check.ExtensionCounts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -15,6 +17,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -23,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs new seeds for a given time, and adds the counts to {@code docs/design/test-results.md}; see {@code testing/soak --help}. */
+/** Runs new seeds for a given time or up to a total, and adds the counts to {@code docs/design/test-results.md}; see {@code testing/soak --help}. */
 @Command(name = "testing/soak", mixinStandardHelpOptions = true, sortOptions = false, description = """
         Spends half of MINUTES on simulations and half on multi-JVM tests, and adds the counts to \
         docs/design/test-results.md. --simulation and --real-processes spend all the time on one of the two.
@@ -43,6 +48,12 @@ import picocli.CommandLine.Parameters;
         either goes undetected, the soak exits with status 3.
         2. A WAL of 64 KiB is truncated at every byte, and each of its bits is flipped.
         3. All tests of all modules run in full, including those tagged slow or soak, unless --skip-full-tests is given.
+
+        Instead of MINUTES, --seeds and --kills give totals that the table must reach. Both run at the same time, \
+        without the three steps. After an interruption, the same command continues from the saved counts.
+
+        The table is for one commit. It starts from zero if a file differs from that commit, other than documents, \
+        findings and benchmarks.
         """)
 public final class Soak implements Callable<Integer> {
     private static final int CONTROL_SEEDS = 40;
@@ -55,14 +66,25 @@ public final class Soak implements Callable<Integer> {
     private static final double MIN_DETECTION_RATE = 0.6;
 
     private static final int LOG_BYTES = 64 << 10;
+    private static final int BATCH_SEEDS = 250;
     private static final long MAX_BATCH_NANOS = 600_000_000_000L;
 
     private final SoakReport report = new SoakReport(Path.of(""));
+    private final RealProcesses processes = new RealProcesses(Path.of(""), report);
     private final Clock clock = Clock.systemUTC();
     private final FailurePrinter failures = new FailurePrinter(System.out::println);
 
-    @Parameters(paramLabel = "MINUTES", description = "the duration")
+    @Parameters(paramLabel = "MINUTES", arity = "0..1", description = "the duration")
     private double minutes;
+
+    @Option(names = "--seeds", paramLabel = "TOTAL", description = "simulates until the table has this many runs")
+    private long seeds;
+
+    @Option(
+            names = "--kills",
+            paramLabel = "TOTAL",
+            description = "kills real processes until the table has this many kills")
+    private long kills;
 
     @Option(names = "--simulation", description = "runs only simulations")
     private boolean onlySimulation;
@@ -91,25 +113,45 @@ public final class Soak implements Callable<Integer> {
     @Option(names = "--threads", paramLabel = "T", description = "number of simulations that run in parallel")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    private Soak() {}
+    private Soak() throws IOException {}
 
     /**
      * Runs the command; exits with status 1 if an invariant was violated, and with 3 if an injected bug went
      * undetected.
      */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
         System.exit(new CommandLine(new Soak()).execute(args));
     }
 
     @Override
-    public Integer call() throws IOException {
-        if (minutes <= 0 || (onlySimulation && onlyRealProcesses)) {
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
+        boolean hasTotals = seeds > 0 || kills > 0;
+        if (hasTotals
+                ? minutes != 0 || onlySimulation || onlyRealProcesses
+                : minutes <= 0 || (onlySimulation && onlyRealProcesses)) {
             CommandLine.usage(this, System.err);
             return CommandLine.ExitCode.USAGE;
         }
+        if (hasTotals) return reachTotals() ? 0 : 1;
         boolean ok = onlyRealProcesses || simulate();
-        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).run(secondsPerPhase(), seed, tests);
+        if (!onlySimulation) ok &= processes.run(secondsPerPhase(), seed, tests);
         return ok ? 0 : 1;
+    }
+
+    /** Skips as many seeds as the table has runs, so that a repeated command with {@code --seed} counts none twice. */
+    private boolean reachTotals() throws IOException, InterruptedException, ExecutionException {
+        if (processes.kills() < kills && !processes.build()) return false;
+        long firstRound = seed + report.total(SoakReport.Environment.REAL_PROCESSES, SoakReport.RUNS);
+        var killing = new FutureTask<>(() -> processes.killUntil(kills, firstRound));
+        Thread.ofPlatform().name("real processes").start(killing);
+        long end = seed + seeds;
+        seed += report.total(SoakReport.Environment.SIMULATED, SoakReport.RUNS);
+        boolean ok = true;
+        while (seed < end) {
+            long batchEnd = Math.min(end, seed + BATCH_SEEDS);
+            ok &= batch(() -> seed < batchEnd, killing.isDone() || kills == 0 ? threads : Math.max(1, threads - 1));
+        }
+        return killing.get() && ok;
     }
 
     private double secondsPerPhase() {
@@ -127,7 +169,7 @@ public final class Soak implements Callable<Integer> {
             System.exit(3);
         }
         boolean ok = checkWalCorruption();
-        if (!skipFullTests) ok &= new RealProcesses(Path.of("")).testInFull();
+        if (!skipFullTests) ok &= processes.testInFull();
         return run() && ok;
     }
 
@@ -183,29 +225,44 @@ public final class Soak implements Callable<Integer> {
     private boolean run() throws IOException {
         long end = System.nanoTime() + (long) (secondsPerPhase() * 1e9);
         boolean ok = true;
-        while (System.nanoTime() < end) ok &= batch(Math.min(end, System.nanoTime() + MAX_BATCH_NANOS));
+        while (System.nanoTime() < end) {
+            long batchEnd = Math.min(end, System.nanoTime() + MAX_BATCH_NANOS);
+            ok &= batch(() -> System.nanoTime() < batchEnd, threads);
+        }
         return ok;
     }
 
-    private boolean batch(long endNanos) throws IOException {
+    private boolean batch(BooleanSupplier hasMore, int parallelism) throws IOException {
         long startNanos = System.nanoTime();
         long first = seed;
-        var plans = Stream.generate(System::nanoTime)
-                .takeWhile(now -> now < endNanos)
-                .map(now -> plan(seed++));
-        var result = SimulationRunner.run(plans.iterator(), threads, false, failures);
+        var plans =
+                Stream.generate(hasMore::getAsBoolean).takeWhile(more -> more).map(more -> plan(seed++));
+        var result = SimulationRunner.run(plans.iterator(), parallelism, false, failures);
         System.out.println(first + " to " + (seed - 1) + ": " + result.summary((System.nanoTime() - startNanos) / 1e9));
-        report.add(SoakReport.Environment.SIMULATED, counts(result), "seeds " + first + " to " + (seed - 1));
+        report.add(SoakReport.Environment.SIMULATED, counts(first, result), "seeds " + first + " to " + (seed - 1));
         return result.failures().isEmpty();
     }
 
-    private static Map<String, Long> counts(RunSummary result) {
+    private Map<String, Long> counts(long first, RunSummary result) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(SoakReport.RUNS, result.seeds());
+        counts.put(SoakReport.RUNS, seed - first);
         counts.put(SoakReport.FAILED, (long) result.failures().size());
+        counts.put(
+                "runs with managed membership",
+                LongStream.range(first, seed)
+                        .filter(s -> plan(s).managed() != null)
+                        .count());
         counts.put(SoakReport.MINUTES, result.virtualSeconds() / 60);
         counts.put("operations checked", result.operations());
-        counts.put("killed", result.faults(Kind.KILL, Kind.OFF));
+        counts.putAll(new ExtensionCounts(
+                        result.times(CoverageEvent.PUT_WITH_TTL),
+                        result.times(CoverageEvent.UNDONE),
+                        result.times(CoverageEvent.QUOTA_EXCEEDED))
+                .rows());
+        counts.put("quota usages checked", result.times(CoverageEvent.USAGE_READ));
+        counts.put("writes repeated with a request ID", result.times(CoverageEvent.WRITE_DEDUPLICATED));
+        counts.put("replicas promoted", result.times(CoverageEvent.REPLICA_PROMOTED));
+        counts.put(SoakReport.KILLED, result.faults(Kind.KILL, Kind.OFF));
         counts.put("disk lost", result.faults(Kind.DISK_LOST));
         counts.put("power lost", result.powerLosses());
         counts.put("power lost everywhere", result.faults(Kind.POWER_LOSS_OF_ALL));

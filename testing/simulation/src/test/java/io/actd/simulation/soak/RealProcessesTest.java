@@ -31,7 +31,7 @@ class RealProcessesTest {
         Files.createDirectories(module.resolve("target"));
         Files.writeString(project.resolve("docs/design/test-results.md"), "| runs | 1 | 1 |\n");
         Files.writeString(module.resolve("target/counts"), "runs\t100\n");
-        processes = new RealProcesses(project, "./mvn", Duration.ofMinutes(5));
+        processes = new RealProcesses(project, new SoakReport(project), "./mvn", Duration.ofMinutes(5));
     }
 
     private void writeScript(String lines) throws IOException {
@@ -56,7 +56,7 @@ class RealProcessesTest {
     void failedRound_isCountedAndKeepsOutput() throws IOException {
         writeScript("echo alas\nprintf 'runs\\t3\\nfailed runs\\t2\\n' >>multi-jvm-tests/target/counts\nexit 1\n");
         assertFalse(processes.run(ROUND));
-        assertEquals("| runs | 1 | 4 |\n| failed runs |  | 2 |\n", page());
+        assertEquals("| runs | 1 | 4 |\n| failed runs | 0 | 2 |\n", page());
         assertEquals("alas\n", Files.readString(module.resolve("target/soak/7/output.log")));
     }
 
@@ -71,13 +71,13 @@ class RealProcessesTest {
     @Tag("soak")
     void roundTimesOut_isTerminatedAndCountsAsFailed() throws IOException {
         writeScript("exec 2>/dev/null\ntrap 'sleep 1; echo gone; exit' TERM\nwhile true; do sleep 0.1; done\n");
-        assertFalse(new RealProcesses(project, "./mvn", Duration.ofSeconds(5)).run(ROUND));
+        assertFalse(new RealProcesses(project, new SoakReport(project), "./mvn", Duration.ofSeconds(5)).run(ROUND));
         assertCountedAsFailed();
         assertEquals("gone\n", Files.readString(module.resolve("target/soak/7/output.log")));
     }
 
     private void assertCountedAsFailed() throws IOException {
-        assertEquals("| runs | 1 | 1 |\n| failed runs |  | 1 |\n", page());
+        assertEquals("| runs | 1 | 1 |\n| failed runs | 0 | 1 |\n", page());
     }
 
     @Test
@@ -93,9 +93,25 @@ class RealProcessesTest {
 
     @Test
     void testNames_includeSoakTests() throws IOException {
-        var all = new RealProcesses(Path.of("../..")).testNames();
+        var all = new RealProcesses(Path.of("../.."), new SoakReport(project)).testNames();
         assertTrue(
                 all.containsAll(List.of("JetcdIT", "WalCorruptionIT", "LeaderKilledIT", "PowerLostIT")),
                 all.toString());
+    }
+
+    @Test
+    void totalOfKills_continuesFromTheReport() throws IOException {
+        writeScript("printf 'killed\\t40\\n' >>multi-jvm-tests/target/counts\n");
+        assertTrue(processes.killUntil(50, 1));
+        assertEquals(80, processes.kills());
+        assertTrue(processes.killUntil(100, 3));
+        assertEquals(120, processes.kills());
+    }
+
+    @Test
+    void roundWithoutKills_endsTheRun() throws IOException {
+        writeScript("exit 1\n");
+        assertFalse(processes.killUntil(50, 1));
+        assertCountedAsFailed();
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.simulation.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -46,16 +46,48 @@ class SoakReportTest {
     }
 
     @Test
-    void projectPage_hasRunsRow() throws IOException {
+    void projectPageOfAnotherCommit_startsFromZero() throws IOException {
         Files.createDirectories(project.resolve("docs/design"));
         Files.copy(Path.of("../../docs/design/test-results.md"), project.resolve("docs/design/test-results.md"));
-        var before = page();
+
         new SoakReport(project).add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 1L), "none");
-        assertNotEquals(rows(before), rows(page()));
-        assertEquals(before.lines().count(), page().lines().count());
+        assertTrue(page().contains("--:|\n| runs | 1 |  |\n| failed runs | 0 | 0 |\n\nLast run: "), page());
     }
 
-    private static List<String> rows(String page) {
-        return page.lines().filter(line -> line.startsWith("| runs |")).toList();
+    @Test
+    void laterCommit_keepsTheCountsOnlyIfItChangesNoSource() throws IOException {
+        Files.createDirectories(project.resolve("docs/design"));
+        git("init");
+        var tested = commit("docs/design/test-results.md", PAGE.formatted("2026-01-01, commit 0000000, seed 1."));
+        assertEquals(1, addRun(new SoakReport(project)));
+
+        commit("README.md", "text");
+        var running = new SoakReport(project);
+        assertEquals(2, addRun(running));
+        assertTrue(page().contains("commit " + tested + ","), page());
+
+        var changed = commit("A.java", "code");
+        assertThrows(IllegalStateException.class, () -> addRun(running));
+        assertEquals(1, addRun(new SoakReport(project)));
+
+        Files.writeString(project.resolve("B.java"), "code");
+        assertEquals(1, addRun(new SoakReport(project)));
+        assertTrue(page().contains("commit " + changed + "-dirty,"), page());
+    }
+
+    private static long addRun(SoakReport report) throws IOException {
+        report.add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 1L), "seed 1");
+        return report.total(SoakReport.Environment.SIMULATED, SoakReport.RUNS);
+    }
+
+    private String commit(String file, String text) throws IOException {
+        Files.writeString(project.resolve(file), text);
+        git("add .");
+        git("-c user.name=test -c user.email=test@example.com commit --no-gpg-sign --no-verify -m test");
+        return git("rev-parse --short HEAD");
+    }
+
+    private String git(String arguments) throws IOException {
+        return new Checkout(project).git(List.of(arguments.split(" "))).orElseThrow();
     }
 }
