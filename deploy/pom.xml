@@ -11,7 +11,7 @@
     <release.directory>${project.build.directory}/release</release.directory>
     <archive.max.bytes>112000000</archive.max.bytes>
     <!-- Jib runs nothing in an image, so the base must have all that docs/operations/deploy.md lists. Temurin 25 on Ubuntu lacks curl. -->
-    <image.base>docker.io/library/amazoncorretto:25-al2023-headless</image.base>
+    <image.base>amazoncorretto:25-al2023-headless</image.base>
     <image.base.amd64>${image.base}</image.base.amd64>
     <image.base.arm64>${image.base}</image.base.arm64>
   </properties>
