@@ -88,7 +88,8 @@ public final class MembershipChecker {
         boolean hasSuccessor = before.members().stream()
                 .anyMatch(member -> member.getIsLearner() && !before.isDrained(member.getName()));
         var change = " " + action + " of " + event.getName() + " in " + before;
-        if (action == Action.DEMOTE && (surplus < 0 || (surplus == 0 && !hasSuccessor)))
+        boolean isMoving = before.voters().size() % 2 == 0;
+        if (action == Action.DEMOTE && surplus <= 0 && (isMoving || !hasSuccessor))
             onViolation.accept("VOTERS_KEPT" + change);
         if (action == Action.REMOVE && before.voters().contains(event.getMemberId()))
             onViolation.accept("VOTERS_KEPT" + change);

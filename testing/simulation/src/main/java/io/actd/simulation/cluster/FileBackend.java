@@ -27,6 +27,8 @@ final class FileBackend implements Backend {
     private final Path directory;
     private final MemoryBackend records = new MemoryBackend();
     private BlockFile file;
+    /** As in LevelDB, the error of a compaction is also the error of all later writes. */
+    private @Nullable IOException reclaimError;
 
     private FileBackend(Disk disk, Path directory, BlockFile file) {
         this.disk = disk;
@@ -57,6 +59,7 @@ final class FileBackend implements Backend {
     @Override
     public void write(WriteBatch batch, boolean sync) {
         try {
+            if (reclaimError != null) throw reclaimError;
             file.append(encode(batch));
             if (sync) file.sync();
             records.write(batch, sync);
@@ -146,6 +149,7 @@ final class FileBackend implements Backend {
         try {
             rewrite();
         } catch (IOException e) {
+            reclaimError = e;
             throw new UncheckedIOException("cannot reclaim " + directory, e);
         }
     }
