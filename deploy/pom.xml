@@ -74,7 +74,7 @@
         <groupId>com.google.cloud.tools</groupId><artifactId>jib-maven-plugin</artifactId><version>3.5.2</version>
         <configuration>
           <container>
-            <entrypoint>/opt/actd/bin/actd</entrypoint>
+            <entrypoint>/opt/actd/entrypoint</entrypoint>
             <user>10001:10001</user> <!-- as in the Helm chart -->
             <workingDirectory>/data</workingDirectory>
             <volumes><volume>/data</volume></volumes>
@@ -96,9 +96,11 @@
             <paths>
               <path><from>${project.build.directory}/volumes</from></path>
               <path><from>${project.build.directory}/stage</from><into>/opt/actd</into></path>
+              <path><from>${project.basedir}/image</from><into>/opt/actd</into></path>
             </paths>
             <permissions>
               <permission><file>/opt/actd/bin/*</file><mode>755</mode></permission>
+              <permission><file>/opt/actd/entrypoint</file><mode>755</mode></permission>
               <!-- Root owns all that Jib adds. The member creates /data/actd for its own user only. -->
               <permission><file>/data</file><mode>777</mode></permission>
             </permissions>

@@ -99,7 +99,7 @@ class ReleaseIT {
         shell.runMemberAndConsole();
         shell.run("kill $! && wait");
         assertEquals("700", shell.run("stat -c %a /data/actd").strip());
-        shell.start(config.get("Entrypoint").get(0).asText());
+        shell.start(config.get("Entrypoint").get(0).asText() + " --listen-client-urls=http://127.0.0.1:2379");
         assertEquals(
                 "hello", shell.run("actdctl get greeting --print-value-only").strip());
         shell.run("kill $! && wait");
