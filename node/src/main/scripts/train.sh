@@ -32,7 +32,8 @@ aot_inputs "$dist" >"$work/inputs"
 quiet='-Xlog:disable --enable-native-access=ALL-UNNAMED'
 [ "$jdk_feature" -lt 24 ] || quiet="$quiet --sun-misc-unsafe-memory-access=allow"
 # shellcheck disable=SC2086
-"$jdk/bin/java" $quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m -Dlibrary.leveldbjni.path="$dist/native" -cp "${classpath#:}" \
+"$jdk/bin/java" $quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m -cp "${classpath#:}" \
+    -Dlibrary.leveldbjni.path="$dist/native" -Djava.library.path="$dist/native" \
     io.actd.node.aot.TrainingRun "$launcher" "$work" "$option$work/cache" "${3-$$}" 2>"$dist/training.log"
 case $? in
 0) rm -f "$dist/training.log" ;;

@@ -77,6 +77,16 @@ class ReleaseIT {
         shell.runCluster();
     }
 
+    // Under this name of the architecture, RocksDB is the default engine, as on arm64 and macOS.
+    @Test
+    void archiveWithRocksDb_createsItsAotCaches() throws Exception {
+        Path home = unpack("linux-" + ARCH);
+        String arch = "JDK_JAVA_OPTIONS=-Dos.arch=" + run("uname", "-m");
+        String output = run("env", arch, "ACTD_TRAINING_SECONDS=0", home + "/bin/actd-warm");
+        assertTrue(output.contains("writing the cache"), output);
+        assertFalse(output.contains("without an AOT cache"), output);
+    }
+
     @Test
     void image_runsTheReadmeAndItsEntrypointWithoutRoot() throws Exception {
         assumeTrue(run("id", "-u").equals("0"), "chroot needs root");
