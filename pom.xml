@@ -313,6 +313,14 @@
         <staging.directory>${maven.multiModuleProjectDirectory}/target/staging</staging.directory>
       </properties>
       <build>
+        <resources>
+          <resource><directory>src/main/resources</directory></resource>
+          <resource>
+            <directory>${maven.multiModuleProjectDirectory}</directory>
+            <includes><include>LICENSE</include><include>NOTICE</include></includes>
+            <targetPath>META-INF</targetPath>
+          </resource>
+        </resources>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version>

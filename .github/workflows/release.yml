@@ -17,6 +17,7 @@ jobs:
       - name: Check the version, and fill in the address of the repository
         run: |
           grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
+          grep -F "## ${GITHUB_REF_NAME#v} (" CHANGELOG.md
           sed -i "s|https://example.org/actd|$GITHUB_SERVER_URL/$GITHUB_REPOSITORY|" pom.xml
       - name: Build
         run: mvn -B -Prelease ${MAVEN_GPG_KEY:+-Psign} -DskipTests clean deploy

@@ -11,6 +11,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.testkit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -174,6 +175,19 @@ class ReleaseIT {
             for (String jar : jars) {
                 for (String ending : List.of(".pom", "-sources.jar", "-javadoc.jar", ".jar.sha1", ".jar.md5")) {
                     assertTrue(names.contains(jar.replace(".jar", ending)), jar + " has no " + ending);
+                }
+            }
+        }
+    }
+
+    @Test
+    void mavenBundle_hasTheNoticeInEveryJar() throws Exception {
+        try (var bundle = FileSystems.newFileSystem(Path.of(file("-maven.zip")))) {
+            for (Path file : files(bundle.getPath("/"))) {
+                if (!file.toString().endsWith(ServerVersion.ACTD + ".jar")) continue;
+                try (var jar = FileSystems.newFileSystem(file)) {
+                    assertEquals(
+                            -1, Files.mismatch(Path.of("../NOTICE"), jar.getPath("META-INF/NOTICE")), file::toString);
                 }
             }
         }
