@@ -113,7 +113,9 @@ final class LogInvariants {
                 var entry = written.at(Math.clamp(response.matchIndex(), start, written.lastIndex()));
                 if (entry.term() <= response.term()) markDurable();
             }
-            if (response.matchIndex() > written.lastIndex())
+            // While the response waited for the disk, a later leader may have replaced the entries with fewer.
+            boolean overwritten = written.at(written.lastIndex()).term() > response.term();
+            if (response.matchIndex() > written.lastIndex() && !overwritten)
                 onViolation.accept("DURABLE_BEFORE_SENT " + response + " by " + written);
         }
 

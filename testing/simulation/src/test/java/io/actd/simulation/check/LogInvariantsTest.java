@@ -227,6 +227,16 @@ class LogInvariantsTest {
     }
 
     @Test
+    void overwrittenEntryAcknowledged_isAcceptedOnlyInTheEarlierTerm() {
+        start(1);
+        write(1, entries(1, 1, 5), entries(2, 3, 3));
+        acknowledge(1, 1, 5);
+        assertEquals(List.of(), violations);
+        acknowledge(1, 2, 5);
+        assertEquals(List.of("DURABLE_BEFORE_SENT"), violations);
+    }
+
+    @Test
     void unwrittenEntryApplied_isReported() {
         start(1);
         write(1, entries(1, 1, 5));
