@@ -192,7 +192,8 @@ public final class Simulation {
         load.watches.stop();
         var history = ExpiringPuts.resolve(
                 new History(recorder.operations(), log, recorder.watches(), recorder.expirableLeases()));
-        if (!runUntil(() -> finalChecks.unreleasedMemory().isEmpty(), CONVERGENCE_TIMEOUT))
+        // A defragmentation is one task, so all its syncs are slow if the first one is.
+        if (!runUntil(() -> finalChecks.unreleasedMemory().isEmpty(), CONVERGENCE_TIMEOUT.plusNanos(slowNanos)))
             violations.addAll(finalChecks.unreleasedMemory());
         if (checksEnabled && violations.isEmpty()) check(history);
         return new Report(
