@@ -44,6 +44,16 @@ public record Expectation(
         return new Expectation(fromSeconds, toSeconds, "writes", (from, to) -> to.revision() > from.revision());
     }
 
+    /** The cluster commits a write or a membership change. */
+    public static Expectation commits(int fromSeconds, int toSeconds) {
+        return new Expectation(
+                fromSeconds,
+                toSeconds,
+                "a commit",
+                (from, to) -> to.revision() > from.revision()
+                        || to.membership().version() > from.membership().version());
+    }
+
     /** The cluster commits no write. */
     public static Expectation noWrites(int fromSeconds, int toSeconds) {
         return new Expectation(fromSeconds, toSeconds, "no writes", (from, to) -> to.revision() == from.revision());

@@ -142,12 +142,12 @@ final class DurabilityScenarios {
                 .clients(4, Mix.WRITES, 15)
                 .shortLog()
                 .rounds(
-                        4_000,
-                        new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 5_000, 300),
-                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 800),
-                        new Step(1_200, Kind.MOVE_LEADER, NEXT_HOST),
-                        new Step(1_800, Kind.MOVE_LEADER, SECOND_NEXT_HOST),
-                        new Step(2_400, Kind.MOVE_LEADER, NEXT_HOST))
+                        8_000,
+                        new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 7_000, 300),
+                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 3_000),
+                        new Step(3_400, Kind.MOVE_LEADER, NEXT_HOST),
+                        new Step(4_000, Kind.MOVE_LEADER, SECOND_NEXT_HOST),
+                        new Step(4_600, Kind.MOVE_LEADER, NEXT_HOST))
                 .requires(event(CoverageEvent.SNAPSHOT_INSTALLED), event(CoverageEvent.LEADER_CHANGED));
         all.add("D20", "a disk is full for a while")
                 .rounds(8_000, new Step(0, Kind.DISK_FULL, RANDOM_HOST, 3_000, 1 << 12))

@@ -1,6 +1,7 @@
 package io.actd.simulation.scenario;
 
 import static io.actd.simulation.check.Expectation.changesAtMost;
+import static io.actd.simulation.check.Expectation.commits;
 import static io.actd.simulation.check.Expectation.members;
 import static io.actd.simulation.check.Expectation.noWrites;
 import static io.actd.simulation.check.Expectation.started;
@@ -107,7 +108,7 @@ final class ManagedScenarios {
                         "a voter is drained; after each step the leader fails, and only one member knows of the commit")
                 .managed(3, 4, 30)
                 .once(inEachChange(ChangeFault.COMMIT_NOTICE_LOST, 22_000), new Step(8_000, Kind.DRAIN, 2))
-                .expects(writes(9, 16))
+                .expects(commits(9, 16)) // the next leader may commit the second step at once, and then fails too
                 .requires(fault(Kind.FAULT_IN_CHANGE), event(CoverageEvent.VOTER_DEMOTED));
         all.add("demoted-leader", "a member wins an election while its demotion is uncommitted")
                 .managed(3, 4, 20)
