@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -25,18 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CompactedRangeStreamTest {
     private static final int KEY_VALUES = 500;
+    private static final int READ_BEFORE_COMPACTION = 10;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[100_000]);
 
     /** Reads only as many responses as the test requests. */
     private static final class Reader extends ClientCall.Listener<RangeStreamResponse> {
-        final CompletableFuture<Void> first = new CompletableFuture<>();
+        final Semaphore responses = new Semaphore(0);
         final CompletableFuture<Status> terminated = new CompletableFuture<>();
         final AtomicInteger keyValues = new AtomicInteger();
 
         @Override
         public void onMessage(RangeStreamResponse response) {
             keyValues.addAndGet(response.getRangeResponse().getKvsCount());
-            first.complete(null);
+            responses.release();
         }
 
         @Override
@@ -70,10 +72,12 @@ class CompactedRangeStreamTest {
                             CallOptions.DEFAULT);
             var reader = new Reader();
             call.start(reader, new Metadata());
-            call.request(1);
             call.sendMessage(all);
             call.halfClose();
-            reader.first.get(20, TimeUnit.SECONDS);
+            while (reader.keyValues.get() < READ_BEFORE_COMPACTION) {
+                call.request(1);
+                assertTrue(reader.responses.tryAcquire(20, TimeUnit.SECONDS), reader.terminated::toString);
+            }
             var later = calls.put("k0", "newer").getHeader().getRevision();
             calls.compact(later, true);
 
@@ -81,9 +85,7 @@ class CompactedRangeStreamTest {
             var status = reader.terminated.get(20, TimeUnit.SECONDS);
             assertEquals(Status.Code.OUT_OF_RANGE, status.getCode());
             assertEquals("etcdserver: mvcc: required revision has been compacted", status.getDescription());
-            assertTrue(
-                    reader.keyValues.get() >= 10 && reader.keyValues.get() < KEY_VALUES,
-                    () -> reader.keyValues + " key-values");
+            assertTrue(reader.keyValues.get() < KEY_VALUES, () -> reader.keyValues + " key-values");
         }
     }
 }
