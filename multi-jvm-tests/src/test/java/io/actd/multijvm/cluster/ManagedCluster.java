@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -85,6 +86,20 @@ public final class ManagedCluster {
                     && runningVoters(status).size() == VOTERS;
         });
         return this;
+    }
+
+    /**
+     * Waits until no member lags by more than one poll. A restarted member serves earlier, while it may still apply what was written
+     * during its start.
+     */
+    public void awaitCaughtUp() {
+        var previousIndex = new AtomicLong(Long.MAX_VALUE);
+        await("all members to catch up", status -> {
+            var applied = status.getMembersList().stream()
+                    .mapToLong(MemberStatus::getAppliedIndex)
+                    .summaryStatistics();
+            return applied.getMin() >= previousIndex.getAndSet(applied.getMax());
+        });
     }
 
     /** Waits until the cluster has one voter for each of these zones, which must be sorted. */

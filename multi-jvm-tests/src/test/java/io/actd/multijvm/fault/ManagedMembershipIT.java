@@ -10,6 +10,7 @@ import io.actd.protocol.extension.MembershipEvent.Action;
 import io.actd.protocol.extension.MembershipEvent.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,14 +88,16 @@ class ManagedMembershipIT {
     void rollingRestart_changesNoMembership() {
         var managed = cluster.managed(5, LONG_GRACE).start();
         Load load = cluster.load().thinkTime(THINK_TIME);
-        var before = managed.events();
+        int before = managed.events().size();
 
         for (ClusterMember member : cluster.members().reversed()) {
+            managed.awaitCaughtUp(); // a voter that stops while another one lags hands over its vote
             member.stop();
             load.awaitWrites(20);
             member.restart();
         }
 
-        assertEquals(before, managed.awaitHealthy().events());
+        var events = managed.awaitHealthy().events();
+        assertEquals(List.of(), events.subList(before, events.size()));
     }
 }
