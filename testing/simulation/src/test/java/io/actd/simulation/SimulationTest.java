@@ -64,6 +64,7 @@ class SimulationTest {
             Plan.managed(100198), // a bug of the checker: one of three voters was replaced while five were wanted
             Plan.managed(102256), // LogInvariantsTest: an acknowledgement was sent after its entries were overwritten
             Plan.mixed(102997, 1), // a bug of the simulation: the engine forgot the error of a compaction
+            Plan.mixed(217011, 1), // a bug of the simulation: one of two voters lost its disk identity
             Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
             Plan.mixed(3014882, 3), // LivenessCheckerTest: the leader had the lasting fault, and crashed late
             Plan.mixed(

@@ -95,6 +95,8 @@ public final class DiskCorruptions {
     void flip(Host host, ExitCause cause, boolean replace, boolean asLearner, Runnable onStartRejected) {
         boolean busy = !isIdle() || !changes.isIdle() || hosts.stream().anyMatch(Host::hasLostState);
         if (busy || !host.isInService()) return;
+        // Without a WAL, a corrupt identity counts as a lost disk, which two voters do not tolerate.
+        if (host.isJoining() && hosts.stream().filter(Host::isInService).count() == 2) return;
         host.stop(cause);
         if (host.disk().flipBit()) last = new Corruption(host, replace, asLearner, onStartRejected);
     }
