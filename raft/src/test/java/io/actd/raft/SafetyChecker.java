@@ -194,6 +194,16 @@ final class SafetyChecker {
         }
     }
 
+    /** §5.4.2: a log that ends in a later term can win an election, so it must have the entry that a leader commits. */
+    private void checkCannotBeOverwritten(EntryId entry) {
+        logs.forEach((id, log) -> {
+            if (log.at(log.lastIndex()).term() > entry.term() && log.start.index() <= entry.index()) {
+                boolean held = log.has(entry.index()) && log.at(entry.index()).equals(entry);
+                require(held, "committed cannot be overwritten", id, entry);
+            }
+        });
+    }
+
     /** Called after each event of a member. */
     void afterEvent(TestNode node, Event event, boolean becameLeader) {
         Log log = log(node.id());
@@ -210,6 +220,9 @@ final class SafetyChecker {
         log.currentTerm = term;
         long commit = node.raft().commitIndex();
         require(commit >= log.commitIndex, "commit monotonic", node.id());
+        if (commit > log.commitIndex && !becameLeader && node.raft().role() == Effect.RoleName.LEADER) {
+            checkCannotBeOverwritten(log.at(commit));
+        }
         log.commitIndex = commit;
         highestCommit = Math.max(highestCommit, commit);
         require(node.raft().lastEntry().index() == log.lastIndex(), "writes tell the whole log", node.id());
