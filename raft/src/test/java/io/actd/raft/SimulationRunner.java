@@ -25,13 +25,13 @@ final class SimulationRunner {
     }
 
     /**
-     * Arguments: number of voters, and the largest number of seeds to try. If a check fails, prints
+     * Arguments: number of voters, and the first and the last seed to try. If a check fails, prints
      * {@code caught SEED WHAT} and exits with 0, otherwise exits with 1.
      */
     public static void main(String[] args) {
         int voters = Integer.parseInt(args[0]);
-        long seeds = Long.parseLong(args[1]);
-        for (long seed = 1; seed <= seeds; seed++) {
+        long lastSeed = Long.parseLong(args[2]);
+        for (long seed = Long.parseLong(args[1]); seed <= lastSeed; seed++) {
             Throwable failure = failure(seed, voters);
             if (failure != null) {
                 System.out.println("caught " + seed + " "

@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 
 /**
  * Simulates until an invariant is violated. Runs in its own process, whose class path starts with the mutated classes.
- * Arguments: the cluster size, the maximum number of seeds, and optionally a scenario. {@link MutationTester} parses
+ * Arguments: the cluster size, the first and the last seed, and optionally a scenario. {@link MutationTester} parses
  * its last line.
  */
 final class MutantRun {
@@ -17,9 +17,9 @@ final class MutantRun {
 
     public static void main(String[] args) {
         int members = Integer.parseInt(args[0]);
-        long seeds = Long.parseLong(args[1]);
-        LongFunction<Plan> plans = args.length > 2 ? Scenarios.named(args[2])::plan : seed -> Plan.mixed(seed, members);
-        for (long seed = 1; seed <= seeds; seed++) {
+        long lastSeed = Long.parseLong(args[2]);
+        LongFunction<Plan> plans = args.length > 3 ? Scenarios.named(args[3])::plan : seed -> Plan.mixed(seed, members);
+        for (long seed = Long.parseLong(args[1]); seed <= lastSeed; seed++) {
             var violation = violation(plans.apply(seed));
             if (!violation.isEmpty()) {
                 System.out.println(CAUGHT + seed + " " + violation.replaceAll("\\s+", " "));

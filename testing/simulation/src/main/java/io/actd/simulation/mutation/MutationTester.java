@@ -97,9 +97,19 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         }
     }
 
-    /** Compiles the mutant, and simulates up to {@code seeds} seeds. */
+    /**
+     * Compiles the mutant, and simulates up to {@code seeds} seeds.
+     *
+     * @throws IllegalStateException if the first seed that fails also fails without the mutant
+     */
     Result test(Mutant mutant, long seeds) throws IOException, InterruptedException {
-        return simulate(mutant, compile(mutant), seeds);
+        var result = simulate(mutant, List.of(compile(mutant).toString()), 1, seeds);
+        if (!result.caught()) return result;
+        var unmutated = simulate(mutant, List.of(), result.seeds(), result.seeds());
+        if (unmutated.caught())
+            throw new IllegalStateException("%s: seed %d also fails without the mutant: %s"
+                    .formatted(mutant.name(), result.seeds(), unmutated.invariant()));
+        return result;
     }
 
     private static String classPath() {
@@ -127,18 +137,20 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         return classes;
     }
 
-    private Result simulate(Mutant mutant, Path classes, long seeds) throws IOException, InterruptedException {
-        var mainAndArguments =
+    /** Runs the mutant's kind of simulation, with {@code overrides} at the start of the class path. */
+    private Result simulate(Mutant mutant, List<String> overrides, long firstSeed, long lastSeed)
+            throws IOException, InterruptedException {
+        var mainClass =
                 switch (mutant.environment()) {
                     case CLUSTER -> MutantRun.class.getName();
                     case RAFT_CORE -> "io.actd.raft.SimulationRunner";
                 };
-        var classPath = List.of(
-                classes.toString(), root.resolve("raft/target/test-classes").toString(), classPath());
-        var arguments =
-                new ArrayList<>(List.of(mainAndArguments, Integer.toString(mutant.members()), Long.toString(seeds)));
+        var classPath = new ArrayList<>(overrides);
+        classPath.addAll(List.of(root.resolve("raft/target/test-classes").toString(), classPath()));
+        var arguments = new ArrayList<>(List.of(
+                mainClass, Integer.toString(mutant.members()), Long.toString(firstSeed), Long.toString(lastSeed)));
         if (!mutant.scenario().isEmpty()) arguments.add(mutant.scenario());
-        var caught = run(mutant, classPath, arguments);
+        var caught = run(mutant.name() + (overrides.isEmpty() ? "-unmutated" : ""), classPath, arguments);
         if (caught.isEmpty()) return new Result(mutant, 0, "");
         var words = caught.split(" ", 2);
         return new Result(mutant, Long.parseLong(words[0]), invariantName(words[1]));
@@ -148,10 +160,10 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
      * Runs a main class, and returns its output after {@link MutantRun#CAUGHT}; empty if there is none within the
      * timeout.
      */
-    private String run(Mutant mutant, List<String> classPath, List<String> mainAndArguments)
+    private String run(String name, List<String> classPath, List<String> mainAndArguments)
             throws IOException, InterruptedException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var output = scratch.resolve(mutant.name() + ".txt");
+        var output = scratch.resolve(name + ".txt");
         List<String> command = new ArrayList<>(List.of(
                 java,
                 "-XX:+UseSerialGC",
@@ -174,7 +186,7 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         var last = "";
         for (var line : Files.readAllLines(output)) if (line.startsWith(MutantRun.CAUGHT)) last = line;
         if (!last.isEmpty()) return last.substring(MutantRun.CAUGHT.length());
-        if (process.exitValue() != 1) throw new IllegalStateException(mutant.name() + ": see " + output);
+        if (process.exitValue() != 1) throw new IllegalStateException(name + ": see " + output);
         return "";
     }
 
