@@ -25,12 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The metadata {@code actd-ttl} and {@code actd-sequential}, sent by plain clients. */
 class PutMetadataTest {
+    private static final PausableClock CLOCK = new PausableClock();
     private static TestServer server;
     private static TestCalls calls;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = TestServer.start(dir);
+        server = TestServer.start(dir, TestApiConfig.defaults("3.6.0"), null, CLOCK);
+        server.awaitFeatures();
         calls = new TestCalls(server);
     }
 
@@ -55,12 +57,19 @@ class PutMetadataTest {
 
     @Test
     void ttlBelowMinimum_isRaisedAndExpires() throws Exception {
-        put("actd-ttl", "1", key("short"));
-        var request = LeaseTimeToLiveRequest.newBuilder()
-                .setID(calls.get("short").getKvs(0).getLease());
-        var lease = server.call(
-                "etcdserverpb.Lease/LeaseTimeToLive", request.build(), LeaseTimeToLiveResponse.getDefaultInstance());
-        assertEquals(server.member().state().minLeaseTtlSeconds(), lease.getGrantedTTL());
+        CLOCK.setPaused(true);
+        try {
+            put("actd-ttl", "1", key("short"));
+            var request = LeaseTimeToLiveRequest.newBuilder()
+                    .setID(calls.get("short").getKvs(0).getLease());
+            var lease = server.call(
+                    "etcdserverpb.Lease/LeaseTimeToLive",
+                    request.build(),
+                    LeaseTimeToLiveResponse.getDefaultInstance());
+            assertEquals(server.member().state().minLeaseTtlSeconds(), lease.getGrantedTTL());
+        } finally {
+            CLOCK.setPaused(false);
+        }
         TestServer.await("the key expires", () -> calls.get("short").getCount() == 0);
     }
 

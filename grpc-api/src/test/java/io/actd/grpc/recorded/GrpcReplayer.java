@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.actd.actors.request.JwtClaims;
+import io.actd.grpc.PausableClock;
 import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.auth.JwtTokenProvider;

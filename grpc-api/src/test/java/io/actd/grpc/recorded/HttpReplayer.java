@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.actd.actors.api.MemberChange;
 import io.actd.grpc.Json;
+import io.actd.grpc.PausableClock;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics;
 import java.io.UncheckedIOException;

@@ -1,15 +1,15 @@
-package io.actd.grpc.recorded;
+package io.actd.grpc;
 
 import com.google.common.base.Stopwatch;
 import io.actd.persistence.environment.Clock;
 import java.time.Duration;
 
 /** The system clock, whose monotonic time a test can pause. */
-final class PausableClock implements Clock {
+public final class PausableClock implements Clock {
     private final Clock system = Clock.system();
     private final Stopwatch time = Stopwatch.createStarted();
 
-    synchronized void setPaused(boolean paused) {
+    public synchronized void setPaused(boolean paused) {
         if (paused && time.isRunning()) time.stop();
         else if (!paused && !time.isRunning()) time.start();
     }
