@@ -120,4 +120,9 @@ final class PeerMessageRouter implements PeerListener {
         var to = actors;
         if (to != null) to.reachability().accept(reachability);
     }
+
+    @Override
+    public boolean wasRemoved(long peer) {
+        return member.state().members().wasRemoved(peer);
+    }
 }

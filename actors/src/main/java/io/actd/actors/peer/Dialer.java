@@ -43,8 +43,7 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
                     var channel = connect(url);
                     result.whenComplete((done, error) -> {
                         if (error != null && channel.isOpen()) channel.close();
-                        if (error != null && SecretHandshake.MISMATCH.equals(error.getMessage()))
-                            log.warn("secret " + url, "failed to connect to " + url + ": " + error.getMessage());
+                        if (error != null) logRejection(url, String.valueOf(error.getMessage()));
                     });
                     if (result.isDone()) return;
                     onConnected.run();
@@ -57,6 +56,16 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
             result.completeExceptionally(closed);
         }
         return result;
+    }
+
+    /** Scripts such as Bitnami's search the log of a trial start for etcd's texts, and for the field {@code error}. */
+    private void logRejection(PeerUrl url, String error) {
+        var text = "failed to connect to " + url + ": " + error;
+        if (error.equals(SecretHandshake.MISMATCH)) log.warn("secret " + url, text);
+        else if (error.equals(TcpNetwork.SENDER_REMOVED))
+            log.warn("removed " + url, text, "the member has been permanently removed from the cluster");
+        else if (error.startsWith(TcpNetwork.CLUSTER_MISMATCH))
+            log.warn("cluster " + url, text, TcpNetwork.CLUSTER_MISMATCH);
     }
 
     /** Tries each address of the host in turn. */

@@ -21,4 +21,9 @@ public interface PeerListener {
 
     /** Called when Pekko Cluster's view of the peers has changed. */
     default void onReachability(Reachability reachability) {}
+
+    /** Returns whether this ID belonged to a member that was permanently removed. Its new connections are rejected. */
+    default boolean wasRemoved(long peer) {
+        return false;
+    }
 }

@@ -4,6 +4,7 @@ import io.actd.persistence.environment.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -30,7 +31,12 @@ public final class RateLimitedLogger {
     }
 
     /** Logs the text, unless a warning about this subject was logged within the last minute. */
-    public synchronized void warn(String subject, String text) {
+    public void warn(String subject, String text) {
+        warn(subject, text, null);
+    }
+
+    /** Like {@link #warn(String, String)}, with the field {@code error} unless that is null. */
+    synchronized void warn(String subject, String text, @Nullable String error) {
         long now = clock.nanoTime();
         var known = subjects.get(subject);
         if (known != null && now - known.loggedNanos < INTERVAL_NANOS) {
@@ -43,8 +49,9 @@ public final class RateLimitedLogger {
             if (subjects.size() > MAX_SUBJECTS)
                 subjects.remove(subjects.keySet().iterator().next());
         }
-        if (known.suppressed == 0) log.warn(text);
-        else log.warn("{} (and {} times since the last line)", text, known.suppressed);
+        var line = error == null ? log.atWarn() : log.atWarn().addKeyValue("error", error);
+        if (known.suppressed == 0) line.log(text);
+        else line.log("{} (and {} times since the last line)", text, known.suppressed);
         known.loggedNanos = now;
         known.suppressed = 0;
     }

@@ -31,6 +31,12 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class TcpNetwork implements PeerNetwork, AutoCloseable {
+    /** Begins the error for a member of another cluster or incarnation. The text is etcd's. */
+    static final String CLUSTER_MISMATCH = "cluster ID mismatch";
+
+    /** The error for a removed member. It avoids etcd's text, which in a log means that the logging member was removed. */
+    static final String SENDER_REMOVED = "the dialing member was removed";
+
     /** Defined in {@code peer.conf}. */
     private static final String SHUTDOWN_PHASE = "stop-peers";
 
@@ -109,6 +115,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
             onOtherIncarnation.accept(sender.getPeerUrlsList());
         }
         var error = check(request, open.hello());
+        if (error == null && open.wasRemoved(sender.getMemberId())) error = SENDER_REMOVED;
         if (error == null) {
             open.accept(channel, request);
             return;
@@ -125,9 +132,10 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private static @Nullable String check(OpenChannel request, Hello self) {
         var sender = request.getSender();
         if (sender.getHistoryId() != self.getHistoryId()) {
-            return String.format(
-                    "cluster ID mismatch: member %x has incarnation %x, member %x has %x; restart the wrong one with an empty data directory",
-                    sender.getMemberId(), sender.getHistoryId(), self.getMemberId(), self.getHistoryId());
+            return CLUSTER_MISMATCH
+                    + String.format(
+                            ": member %x has incarnation %x, member %x has %x; restart the wrong one with an empty data directory",
+                            sender.getMemberId(), sender.getHistoryId(), self.getMemberId(), self.getHistoryId());
         }
         if (request.getTo() != self.getMemberId()) {
             return String.format("member ID mismatch: dialed %x, reached %x", request.getTo(), self.getMemberId());

@@ -65,6 +65,10 @@ final class TcpTransport implements PeerTransport {
         return peers.containsKey(memberId);
     }
 
+    boolean wasRemoved(long memberId) {
+        return context.listener().wasRemoved(memberId);
+    }
+
     @Override
     public void send(PeerMessage message) {
         var peer = peers.get(message.to());

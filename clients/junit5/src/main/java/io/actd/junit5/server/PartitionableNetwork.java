@@ -41,6 +41,11 @@ final class PartitionableNetwork {
             public void onReachability(Reachability reachability) {
                 listener.onReachability(reachability);
             }
+
+            @Override
+            public boolean wasRemoved(long peer) {
+                return listener.wasRemoved(peer);
+            }
         };
     }
 
