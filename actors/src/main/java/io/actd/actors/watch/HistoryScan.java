@@ -24,7 +24,7 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
     /**
      * The result of a scan.
      *
-     * @param storeRevision store revision when the scan started, for the response headers (spec W-16)
+     * @param storeRevision store revision when the scan started
      * @param selected one element per cursor, in order; empty if a compaction has passed the oldest cursor
      */
     record Result(long storeRevision, List<Selected> selected) {}
@@ -35,7 +35,17 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
      * @param nextRevision all revisions below this one were read
      * @param nextIsLarge whether that revision is too large for a page
      */
-    record Selected(List<Event> events, long bytes, long nextRevision, boolean nextIsLarge) {}
+    record Selected(List<Event> events, long bytes, long nextRevision, boolean nextIsLarge) {
+        /**
+         * Returns the store revision if these events complete the history up to it, and otherwise the revision of the last
+         * event. Some clients resume from the header, so it must not be ahead of the events (spec W-16).
+         */
+        long headerRevision(long storeRevision) {
+            return nextRevision > storeRevision || events.isEmpty()
+                    ? storeRevision
+                    : events.getLast().getKv().getModRevision();
+        }
+    }
 
     Result run(MvccStore store) {
         long to = store.revision();

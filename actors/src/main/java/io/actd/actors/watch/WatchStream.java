@@ -5,6 +5,7 @@ import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -330,8 +331,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         // Unknown IDs get no response (spec W-27), so neither does a cancel after a compaction canceled the watch
         // (W-26).
         if (watch != null) {
+            outgoing.add(WatchResponses.canceled(cancelHeader(watch), watch.spec.id()));
             cancel(watch);
-            outgoing.add(WatchResponses.canceled(source.headers().at(storeRevision()), watch.spec.id()));
         }
         requestDone();
     }
@@ -490,7 +491,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void onHistory(Watcher watch, long storeRevision, HistoryScan.Selected selected) {
         if (!selected.events().isEmpty() && !outgoing.hasCapacity()) return; // read again later
-        send(watch, storeRevision, selected.events());
+        send(watch, selected.headerRevision(storeRevision), selected.events());
         // If other watches filled the page, this one keeps its position in the queue.
         boolean served = selected.nextRevision() > watch.next || watch.next > storeRevision;
         if (selected.nextIsLarge()) enqueueLargeRevision(watch, selected.nextRevision());
@@ -576,9 +577,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         } else if (response != null
                 && response.sizeBytes() > settings.response().maxBytes()) {
             endTransfer(active);
+            outgoing.add(
+                    WatchResponses.canceled(cancelHeader(watch), watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
             cancel(watch);
-            var header = source.headers().at(storeRevision());
-            outgoing.add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
         } else if (response != null) {
             active.started = true;
             watch.idle = false;
@@ -624,6 +625,12 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private long storeRevision() {
         return source.store().get().revision();
+    }
+
+    /** For a watch that is catching up, the header is not ahead of the events that it was sent (spec W-16). */
+    private ResponseHeader cancelHeader(Watcher watch) {
+        long revision = storeRevision();
+        return source.headers().at(watch.state == Watcher.State.LIVE ? revision : Math.min(revision, watch.next - 1));
     }
 
     private void reportCounts() {

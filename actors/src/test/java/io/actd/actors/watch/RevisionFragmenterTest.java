@@ -188,6 +188,7 @@ class RevisionFragmenterTest {
         assertFalse(canceled.getCreated());
         assertEquals(0, canceled.getWatchId());
         assertEquals(EtcdError.WATCH_RESPONSE_TOO_LARGE.text(), canceled.getCancelReason());
+        assertEquals(2, canceled.getHeader().getRevision(), "a client that resumes from it must not skip the revision");
         fixture.put("x", "v");
         client.expect(1, "PUT x@4");
     }

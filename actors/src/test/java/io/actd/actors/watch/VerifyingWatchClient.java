@@ -146,6 +146,9 @@ final class VerifyingWatchClient {
         while (!events.isEmpty()) events = checkRevision(watch, events);
         assertTrue(response.getHeader().getRevision() >= watch.next - 1, "header below the events"); // spec W-16
         assertTrue(response.getHeader().getRevision() <= writes.lastRevision());
+        assertNull(
+                writes.nextExpected(watch.spec, watch.next, response.getHeader().getRevision()),
+                "header ahead of the events"); // apisix#12015
     }
 
     /**

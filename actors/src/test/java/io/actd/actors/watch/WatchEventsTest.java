@@ -105,17 +105,20 @@ class WatchEventsTest {
         assertEquals(3, history.getHeader().getRevision()); // the store revision
     }
 
+    // spec W-15, W-16; apisix#12015: APISIX and Vitastor resume from the header
     @Test
-    void longHistory_comesInPagesOfAThousandRevisions() { // spec W-15, W-16
+    void longHistory_comesInPagesWhoseHeadersAreNotAheadOfTheirEvents() {
         fixture.puts(2500);
+        long storeRevision = fixture.put("other", "v");
         client.created(watch("k", "l").setStartRevision(1));
         long last = 1;
         while (last < 2501) {
             var response = client.next();
             assertTrue(response.getEventsCount() <= 1000);
-            assertEquals(2501, response.getHeader().getRevision());
             for (var event : response.getEventsList())
                 assertEquals(++last, event.getKv().getModRevision());
+            assertEquals(
+                    last < 2501 ? last : storeRevision, response.getHeader().getRevision());
         }
     }
 
