@@ -92,17 +92,24 @@ public final class Logging {
                 .map(LogOutput.class::cast)
                 .toList();
         root.setLevel(LogLevels.threshold(settings.level()));
+        JdkLogHandler.install();
+        boolean debug = root.getLevel() == Level.DEBUG;
         // Pekko's lines matter only when something is wrong. At INFO, Netty logs each frame that a client sends on a
         // reset stream.
-        context.getLogger("io.netty").setLevel(Level.WARN);
-        context.getLogger("org.apache.pekko").setLevel(root.getLevel() == Level.DEBUG ? Level.INFO : Level.WARN);
+        limit(context, "io.netty", Level.WARN);
+        limit(context, "org.apache.pekko", debug ? Level.INFO : Level.WARN);
         // This logger reports streams that fail because a peer or client disconnected. The stream's owner logs that
         // where it matters.
-        context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
+        limit(context, "org.apache.pekko.stream.Materializer", Level.ERROR);
         // It warns every two seconds while a node cannot join. ReachabilityMonitor logs the changes.
-        context.getLogger("org.apache.pekko.cluster")
-                .setLevel(root.getLevel() == Level.DEBUG ? Level.INFO : Level.ERROR);
+        limit(context, "org.apache.pekko.cluster", debug ? Level.INFO : Level.ERROR);
         streams.forEach((output, stream) -> root.addAppender(appender(context, output, stream, settings)));
+    }
+
+    /** Makes a library log only from this level on, and never more than {@code --log-level} allows. */
+    private static void limit(LoggerContext context, String library, Level lowest) {
+        var threshold = context.getLogger(Logger.ROOT_LOGGER_NAME).getLevel();
+        context.getLogger(library).setLevel(lowest.isGreaterOrEqual(threshold) ? lowest : threshold);
     }
 
     private static OutputStreamAppender<ILoggingEvent> appender(

@@ -17,11 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Traces calls and exports their spans to a collector, through a bounded queue and a dedicated thread. If the collector
@@ -32,8 +28,6 @@ public final class Tracing implements AutoCloseable {
     private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 500;
     private static final double MILLION = 1e6;
-    /** A strong reference, without which the logger and its handler would be garbage-collected. */
-    private static final Logger SDK = Logger.getLogger("io.opentelemetry");
 
     private static final TextMapGetter<String> HEADER = new TextMapGetter<>() {
         @Override
@@ -51,7 +45,6 @@ public final class Tracing implements AutoCloseable {
 
     /** Starts the exporter. The collector need not be reachable. */
     public Tracing(TracingFlags flags) {
-        redirectSdkLog();
         var resource = Attributes.builder().put("service.name", flags.serviceName());
         if (!flags.instanceId().isEmpty()) resource.put("service.instance.id", flags.instanceId());
         var exporter = OtlpGrpcSpanExporter.builder()
@@ -65,25 +58,6 @@ public final class Tracing implements AutoCloseable {
                         .build())
                 .build();
         this.tracer = provider.get("io.actd");
-    }
-
-    /** Redirects the SDK's java.util.logging output, which would otherwise corrupt the log format. */
-    private static void redirectSdkLog() {
-        SDK.setUseParentHandlers(false);
-        if (SDK.getHandlers().length > 0) return;
-        var log = LoggerFactory.getLogger(Tracing.class);
-        SDK.addHandler(new Handler() {
-            @Override
-            public void publish(LogRecord line) {
-                log.warn("{}", line.getMessage());
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        });
     }
 
     /**

@@ -17,6 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,6 +115,23 @@ class LogLineTest {
         Logging.configure(new LogSettings("debug", false, List.of(file.toString()), Optional.empty()));
         log.debug("seen");
         assertTrue(read(file).contains("\"level\":\"debug\""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"warn, 3", "error, 0"})
+    void logLevel_appliesToTheLoggersOfLibraries(String level, int lines) throws IOException {
+        var file = logToFile(level, false);
+        LoggerFactory.getLogger("io.netty.channel.DefaultChannelPipeline").warn("warning {}", 1);
+        LoggerFactory.getLogger("org.apache.pekko.remote.artery.Association").warn("warning {}", 1);
+        java.util.logging.Logger.getLogger("io.grpc.internal.ManagedChannelImpl")
+                .log(java.util.logging.Level.WARNING, "warning {0}", 1);
+        var text = read(file);
+        assertEquals(
+                lines,
+                text.lines()
+                        .filter(line -> line.contains("\"msg\":\"warning 1\""))
+                        .count(),
+                text);
     }
 
     @Test
