@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
-import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
 import io.etcd.jetcd.ByteSequence;
@@ -384,7 +383,7 @@ class JetcdIT {
         assertEquals(
                 "http://" + server.endpoint(),
                 members.get(0).getClientURIs().get(0).toString());
-        assertEquals(ServerUnderTest.underTest() == ServerUnderTest.ETCD ? Etcd.VERSION : "3.7.1", status.getVersion());
+        assertEquals(Etcd.VERSION, status.getVersion());
     }
 
     private void assertRejected(String text, CompletableFuture<?> response) {

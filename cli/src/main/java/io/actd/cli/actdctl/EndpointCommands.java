@@ -190,7 +190,6 @@ final class EndpointCommands extends CommandGroup {
             println("\"Leader\" : " + idText(status.getLeader()));
             println("\"IsLearner\" : " + status.getIsLearner());
             println("\"RaftIndex\" : " + status.getRaftIndex());
-            println("\"RaftTerm\" : " + status.getRaftTerm());
             println("\"RaftAppliedIndex\" : " + status.getRaftAppliedIndex());
             println("\"Errors\" : ["
                     + status.getErrorsList().stream().map(GoText::quote).collect(Collectors.joining(" ")) + "]");

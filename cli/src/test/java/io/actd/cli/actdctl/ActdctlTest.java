@@ -134,6 +134,18 @@ class ActdctlTest {
                         .replaceAll("revision [0-9]+, (.*), " + TimeTravelCommandsTest.TIME, "$1"));
     }
 
+    @Test
+    void endpointStatusAsFields_printsEachFieldOnce() { // as etcdctl 3.7.4
+        var names = tool.run("endpoint", "status", "-w", "fields")
+                .out()
+                .strip()
+                .lines()
+                .map(line -> line.split("\"")[1])
+                .toList();
+        assertTrue(names.contains("RaftTerm"), names::toString);
+        assertEquals(names.stream().distinct().toList(), names);
+    }
+
     private static String revisionOf(String... command) {
         var args = Stream.concat(Stream.of(command), Stream.of("-w", "fields")).toArray(String[]::new);
         return tool.run(args).out().replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1");
