@@ -38,7 +38,9 @@ jobs:
     steps:
       - uses: actions/download-artifact@v6
         with: {name: release}
-      - run: gh release create "$GITHUB_REF_NAME" ./* --draft --verify-tag --title "actd ${GITHUB_REF_NAME#v}" --notes "See CHANGELOG.md."
+      - run: >
+          gh release create "$GITHUB_REF_NAME" ./* --draft --prerelease=${{ contains(github.ref_name, '-') }} --verify-tag
+          --title "actd ${GITHUB_REF_NAME#v}" --notes "See CHANGELOG.md."
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

@@ -3,10 +3,12 @@ package io.actd.actors.peer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import java.lang.module.ModuleDescriptor;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.util.Version;
 
 /**
  * Builds the Pekko settings of a member's actor system, which must override all other settings. Those that do not
@@ -54,11 +56,23 @@ public final class PeerConfig {
      * Settings for what gossip says about this member.
      *
      * @param zone empty for none
-     * @param release the version of actd, such as {@code 0.1.0}
+     * @param release the version of actd, such as {@code 0.1.0} or {@code 0.3.0-rc.1}
      */
     public static Config attributes(String zone, String release) {
         var roles = zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone);
-        return ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles, "pekko.cluster.app-version", release));
+        // Pekko rejects a dot in the pre-release part (findings/pekko-version-is-not-semantic.sh).
+        var parts = release.replaceFirst("\\+.*", "").split("-", 2);
+        var version = parts.length == 1 ? parts[0] : parts[0] + "-" + parts[1].replace('.', '-');
+        return ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles, "pekko.cluster.app-version", version));
+    }
+
+    /**
+     * Returns whether one {@code app-version} of {@link #attributes} is a later release than another. Pekko's own order puts a
+     * release before its release candidates, and {@code rc-10} before {@code rc-9}.
+     */
+    static boolean isLater(Version one, Version other) {
+        return ModuleDescriptor.Version.parse(one.version()).compareTo(ModuleDescriptor.Version.parse(other.version()))
+                > 0;
     }
 
     /** Settings without Artery and Pekko Cluster. Raft needs neither. */

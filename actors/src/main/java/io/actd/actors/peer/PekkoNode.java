@@ -111,7 +111,7 @@ final class PekkoNode {
                 .orElse("");
         boolean reachable = !unreachable.contains(node.uniqueAddress());
         boolean outdated =
-                nodes.values().stream().anyMatch(other -> other.appVersion().compareTo(node.appVersion()) > 0);
+                nodes.values().stream().anyMatch(other -> PeerConfig.isLater(other.appVersion(), node.appVersion()));
         return new Reachability.Peer(memberId, address.toString(), node.status().toString(), reachable, zone, outdated);
     }
 }

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.util.Version;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,5 +46,29 @@ class PeerConfigTest {
         var url = PeerUrl.parse(text).orElseThrow();
         assertEquals(host, url.host());
         assertEquals(serverName, url.serverName());
+    }
+
+    @Test
+    void releases_areAcceptedByPekkoAndOrderedAsSemanticVersions() {
+        var ascending = Stream.of(
+                        "0.2.0",
+                        "0.3.0-alpha",
+                        "0.3.0-alpha.1",
+                        "0.3.0-rc.9",
+                        "0.3.0-rc.10",
+                        "0.3.0",
+                        "0.10.0+build.1",
+                        "1.0.0-RC1",
+                        "1.0.0")
+                .map(release ->
+                        Version.apply(PeerConfig.attributes("", release).getString("pekko.cluster.app-version")))
+                .toList();
+        for (int i = 0; i < ascending.size(); i++) {
+            for (int j = 0; j < ascending.size(); j++)
+                assertEquals(
+                        i > j,
+                        PeerConfig.isLater(ascending.get(i), ascending.get(j)),
+                        ascending.get(i) + ", " + ascending.get(j));
+        }
     }
 }

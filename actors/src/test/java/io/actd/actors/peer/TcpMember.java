@@ -102,9 +102,9 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         }
     }
 
-    /** Member N is in zone zN, and runs release 0.N.0. */
+    /** Member N is in zone zN, and runs release 1.0.0-rc.N, except that member 3 runs 1.0.0. */
     private ActorSystem<?> createClusterSystem(long id, String peerUrl) {
-        var config = FAST.withFallback(PeerConfig.attributes("z" + id, "0." + id + ".0"))
+        var config = FAST.withFallback(PeerConfig.attributes("z" + id, id == 3 ? "1.0.0" : "1.0.0-rc." + id))
                 .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(peerUrl), false))
                 .withFallback(ConfigFactory.load());
         var next = ActorSystem.create(Behaviors.empty(), "actd", config);

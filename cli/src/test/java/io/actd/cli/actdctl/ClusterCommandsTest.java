@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Actd;
+import io.actd.protocol.ServerVersion;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.io.IOException;
@@ -60,7 +61,7 @@ class ClusterCommandsTest {
 
     @Test
     void drainOfTheOnlyEndpoint_movesItsVoteAndIsRecorded() throws Exception {
-        awaitStatus("m1", "m4 +replica +z +healthy +0 +[0-9.]+ +Up");
+        awaitStatus("m1", "m4 +replica +z +healthy +0 +" + Pattern.quote(ServerVersion.ACTD) + " +Up");
         assertFails("m1", "cluster drain m9", "member not found");
 
         assertEquals("Member m2 has left the cluster\n", run("m2", "cluster drain m2"));
