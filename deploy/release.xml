@@ -18,7 +18,7 @@
     <sequential>
       <delete dir="target/@{platform}"/>
       <copy todir="target/@{platform}/lib/actd">
-        <fileset dir="target/all-platforms" includes="@{storage} lib/*-@{os}-@{arch}.jar"/>
+        <fileset dir="target/all-platforms" includes="@{storage} native/*_epoll_@{arch}.${suffix.@{os}} lib/*-@{os}-@{arch}.jar"/>
       </copy>
       <dated-zip destfile="target/@{platform}/lib/actd/lib/${grpc.jar}">
         <zipfileset src="target/all-platforms/lib/${grpc.jar}" excludes="META-INF/native/**"/>

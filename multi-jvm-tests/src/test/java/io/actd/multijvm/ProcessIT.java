@@ -16,6 +16,7 @@ import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.testkit.ExternalMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exit codes, log lines and signals that scripts and supervisors rely on (operations.md §1, §5, §9). */
 @Tag("slow")
@@ -58,12 +61,47 @@ class ProcessIT {
 
     // spec OP-62
     @Test
-    void sigterm_exitsWith143AndKeepsData() {
+    void sigterm_exitsCleanlyAndKeepsData() {
         ServerProcess server = servers.start();
         put(server, "k", "v");
-        assertEquals(143, server.terminate());
+        assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
         server.restart();
         assertEquals("v", get(server, "k"));
+    }
+
+    // etcd#2277, spec OP-121: etcd's unit does not count the status 143 as a clean stop
+    @Test
+    void sigtermBeforeTheMemberIsReady_exitsCleanly() {
+        var waiting = servers.launch(
+                servers.configureCluster(ServerUnderTest.underTest(), 2).getFirst());
+        waiting.log().await("Running: ", Duration.ofSeconds(60));
+        assertEquals(ServerUnderTest.underTest().terminatedStatus(), waiting.terminate());
+    }
+
+    // spec OP-121: without NotifyAccess, systemd ignores the notifications of other processes
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void notifySocket_getsReadyFromTheMainProcess(boolean abstractNamespace) {
+        var directory = servers.newDirectory();
+        var socket = (abstractNamespace ? "@" : "") + directory.resolve("notify");
+        var script = """
+                import signal, socket, struct, sys
+                notices = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+                notices.setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)
+                notices.bind(sys.argv[1].replace("@", "\\0"))
+                print("listening", flush=True)
+                text, [(_, _, sender)], _, _ = notices.recvmsg(4096, 64)
+                print(text.decode(), "from", struct.unpack("iII", sender)[0], flush=True)
+                signal.pause()
+                """;
+        try (var systemd =
+                new ExternalMember(List.of("python3", "-c", script, socket), Map.of(), directory.resolve("log"))) {
+            systemd.log().await("listening", Duration.ofSeconds(60));
+            var server = servers.launch(
+                    servers.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("NOTIFY_SOCKET", socket)));
+            assertEquals("READY=1 from " + server.pid(), systemd.log().await("READY", Duration.ofSeconds(90)));
+            put(server, "k", "v");
+        }
     }
 
     // spec OP-62
@@ -83,7 +121,7 @@ class ProcessIT {
                 var watch = client.watch()) {
             watch.createForAll(0);
             watch.stream().await(0);
-            assertEquals(143, server.terminate());
+            assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
             watch.stream().awaitClose();
         }
     }

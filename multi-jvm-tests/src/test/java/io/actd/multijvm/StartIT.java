@@ -224,7 +224,7 @@ class StartIT {
                 assertEquals("of " + port, client.get("k").getKvs(0).getValue().toStringUtf8());
             }
         }
-        assertEquals(143, server.terminate());
+        assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
     }
 
     // spec OP-32: a member that has a WAL does not bootstrap a new cluster
@@ -233,7 +233,7 @@ class StartIT {
     void existingDataDir_ignoresInitialClusterFlags() {
         ServerProcess first = servers.start();
         Members.put(first, "k", "v");
-        assertEquals(143, first.terminate());
+        assertEquals(ServerUnderTest.underTest().terminatedStatus(), first.terminate());
         var elsewhere = servers.configure(ServerUnderTest.underTest());
         ServerProcess again = servers.launch(first.config()
                 .in(
@@ -267,7 +267,8 @@ class StartIT {
         Members cluster = Members.start(servers, 3);
         Members.put(cluster.member(0), "k", "v");
         for (var member : cluster.members()) member.signal("TERM");
-        for (var member : cluster.members()) assertEquals(143, member.awaitExit());
+        for (var member : cluster.members())
+            assertEquals(ServerUnderTest.underTest().terminatedStatus(), member.awaitExit());
         for (var member : cluster.members()) member.relaunch();
         for (var member : cluster.members()) member.awaitReady();
         assertEquals("v", Members.get(cluster.member(2), "k"));

@@ -59,6 +59,7 @@ public final class Main {
                 violation -> new MemberProcess().onExit(NodeExit.FAILED, String.valueOf(violation.getMessage())));
         var out = System.out; // --help waits for its reader
         Logging.redirectStandardStreams();
+        Signals.handle(() -> {}); // until the member is ready, a signal exits the process at once
         var status = run(List.of(args), System.getenv(), out, System.err);
         if (status != RUNNING) System.exit(status);
         HeapShrinker.start();

@@ -5,25 +5,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles SIGTERM and SIGINT once the member is ready. Before that, they exit the process immediately (spec OP-62). */
+/** Handles SIGTERM and SIGINT (spec OP-62). */
 final class Signals {
     private static final Logger log = LoggerFactory.getLogger(Signals.class);
+    private static final int SIGINT = 2;
+    private static final int SIGTERM = 15;
 
     private Signals() {}
 
     /**
-     * Installs the handlers. The first signal runs {@code stop} and exits with 128 + the signal number, or with 0 as
-     * PID 1 of a container. A second signal exits immediately.
+     * Installs the handlers, or replaces them. The first signal runs {@code stop} and exits. A second signal exits immediately.
+     *
+     * <p>etcd kills itself with the signal, which a JVM cannot do. systemd counts both that and the status 0 as a clean stop, but not
+     * 143, so the status after SIGTERM is 0. After SIGINT it is 130, which is what a shell reports for etcd, or 0 as PID 1.
      */
     static void handle(Runnable stop) {
         var stopping = new AtomicBoolean();
-        handle("TERM", () -> onSignal(15, "terminated", stopping, stop));
-        handle("INT", () -> onSignal(2, "interrupt", stopping, stop));
+        handle("TERM", () -> onSignal(SIGTERM, "terminated", stopping, stop));
+        handle("INT", () -> onSignal(SIGINT, "interrupt", stopping, stop));
     }
 
     private static void onSignal(int number, String description, AtomicBoolean stopping, Runnable stop) {
-        var status = ProcessHandle.current().pid() == 1 ? 0 : 128 + number;
-        if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(status);
+        if (!stopping.compareAndSet(false, true)) Runtime.getRuntime().halt(128 + number);
+        var status = number == SIGTERM || ProcessHandle.current().pid() == 1 ? 0 : 128 + number;
         log.atInfo().addKeyValue("signal", description).log("received signal; shutting down");
         // The signal thread is a daemon: if it ran the shutdown, the JVM would exit as soon as the member has
         // stopped.

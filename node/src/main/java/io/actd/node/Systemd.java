@@ -1,35 +1,56 @@
 package io.actd.node;
 
-import java.io.IOException;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainDatagramChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notifies systemd of readiness if {@code NOTIFY_SOCKET} is set (spec OP-31, OP-121). */
+/**
+ * Notifies systemd of readiness if {@code NOTIFY_SOCKET} is set (sd_notify(3); spec OP-31, OP-121). By default systemd accepts
+ * that only from the main process. The JDK has no Unix datagram sockets, so this uses the native transport in gRPC's Netty.
+ */
 final class Systemd {
     private static final Logger log = LoggerFactory.getLogger(Systemd.class);
 
     private Systemd() {}
 
-    /** Runs {@code systemd-notify}, because Java has no Unix datagram sockets. */
+    /** Sends {@code READY=1} in the background, and logs the result. */
     static void notifyReady() {
-        if (System.getenv("NOTIFY_SOCKET") == null) return;
+        var socket = System.getenv("NOTIFY_SOCKET");
+        if (socket == null || socket.isEmpty()) return;
         log.info("notifying init daemon");
-        var pid = ProcessHandle.current().pid();
-        try {
-            var status = new ProcessBuilder("systemd-notify", "--ready", "--pid=" + pid)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start()
-                    .waitFor();
-            if (status == 0) {
-                log.info("successfully notified init daemon");
-            } else {
-                log.atWarn().addKeyValue("status", status).log("failed to notify init daemon");
-            }
-        } catch (IOException e) {
-            log.atWarn().addKeyValue("error", e).log("failed to notify init daemon");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Epoll.isAvailable()) {
+            logFailure(Epoll.unavailabilityCause());
+            return;
         }
+        // A leading @ names a socket in the abstract namespace.
+        var address = new DomainSocketAddress(socket.replaceFirst("^@", "\0"));
+        var loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+        var connected = new Bootstrap()
+                .group(loop)
+                .channel(EpollDomainDatagramChannel.class)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(address)
+                .awaitUninterruptibly();
+        var sent = connected.isSuccess()
+                ? connected.channel().writeAndFlush(Unpooled.copiedBuffer("READY=1", StandardCharsets.US_ASCII))
+                : connected;
+        sent.addListener(done -> {
+            if (done.isSuccess()) log.info("successfully notified init daemon");
+            else logFailure(done.cause());
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        });
+    }
+
+    private static void logFailure(Throwable cause) {
+        log.atWarn().addKeyValue("error", cause).log("failed to notify init daemon");
     }
 }

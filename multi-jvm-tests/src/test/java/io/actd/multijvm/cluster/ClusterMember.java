@@ -129,7 +129,8 @@ public final class ClusterMember implements ServerEndpoint {
     }
 
     void awaitStopped() {
-        exits.assertExitStatus(process, process.awaitExit(), ExpectedExits.TERMINATED);
+        exits.assertExitStatus(
+                process, process.awaitExit(), process.config().target().terminatedStatus());
         faults.record(FaultCounters.Kind.STOP);
     }
 

@@ -5,7 +5,6 @@ import java.util.Optional;
 
 /** Tracks whether a member is expected to exit. A test fails if a member exits without an injected fault. */
 final class ExpectedExits {
-    static final int TERMINATED = 128 + 15; // spec OP-62
     private static final int LAST_LINES = 20;
 
     private boolean exitExpected;

@@ -33,13 +33,16 @@ class ExpectedExitsIT {
     void exitAfterRestart_isUnexpectedAgain() {
         ServerProcess server = servers.start();
         exits.expectExit(server);
-        exits.assertExitStatus(server, server.terminate(), ExpectedExits.TERMINATED);
+        exits.assertExitStatus(
+                server, server.terminate(), server.config().target().terminatedStatus());
         assertEquals(Optional.empty(), exits.unexpected(server));
         exits.expectRunning(server);
         server.restart();
         exits.expectExit(server);
         assertThrows(
-                AssertionError.class, () -> exits.assertExitStatus(server, server.kill9(), ExpectedExits.TERMINATED));
+                AssertionError.class,
+                () -> exits.assertExitStatus(
+                        server, server.kill9(), server.config().target().terminatedStatus()));
         server.relaunch();
         exits.expectRunning(server);
         server.kill9();

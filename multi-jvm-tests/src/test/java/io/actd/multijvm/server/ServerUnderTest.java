@@ -24,4 +24,9 @@ public enum ServerUnderTest {
             case ETCD -> List.of(Etcd.binary("etcd"));
         };
     }
+
+    /** The exit status after SIGTERM (spec OP-62). Java reports 143 for a process that the signal has killed. */
+    public int terminatedStatus() {
+        return this == ACTD ? 0 : 128 + 15;
+    }
 }

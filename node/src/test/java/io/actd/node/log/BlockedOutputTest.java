@@ -106,7 +106,7 @@ class BlockedOutputTest {
         start("--log-outputs=stderr,stdout," + dir.resolve("unopened"));
         awaitPage("/health", "true");
         member.toHandle().destroy(); // leaves the input open
-        assertEquals(128 + 15, member.waitFor());
+        assertEquals(0, member.waitFor());
     }
 
     @Test
