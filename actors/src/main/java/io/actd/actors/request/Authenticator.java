@@ -22,38 +22,62 @@ record Authenticator(ReadApi member, AuthConfig config) {
                 user.equals(AuthInfo.MEMBER) || user.equals(AuthInfo.ANONYMOUS)
                         ? user
                         : new AuthInfo(user.user(), auth.revision());
-            case Credentials.Presented(var token, var commonName) -> {
+            case Credentials.Presented presented -> {
                 if (!auth.enabled()) yield AuthInfo.ANONYMOUS;
-                if (token != null) yield findBearer(token, auth);
-                var name = config.clientCertAuth() ? commonName.get() : null;
+                if (presented.token != null) yield findBearer(caller, presented.token, auth);
+                var name = config.clientCertAuth() ? presented.commonName.get() : null;
                 yield name == null ? AuthInfo.ANONYMOUS : new AuthInfo(name, auth.revision());
             }
         };
     }
 
-    private @Nullable AuthInfo findBearer(String token, AuthState auth) {
+    private @Nullable AuthInfo findBearer(Caller caller, String token, AuthState auth) {
         if (config.tokens() instanceof TokenProvider.Simple(var ttl)) {
             var user = member.state().tokens().use(token, ttl);
             return user == null ? null : new AuthInfo(user, auth.revision());
         }
-        var claims = claims(token);
+        var claims = claims(caller);
         return claims == null ? null : claims.identityIn(auth);
     }
 
-    private @Nullable JwtClaims claims(@Nullable String token) {
-        return token != null && config.tokens() instanceof TokenProvider.Jwt jwt ? jwt.verify(token) : null;
+    /** Returns null unless the caller has a JWT that is verified and valid. */
+    private @Nullable JwtClaims claims(Caller caller) {
+        if (needsVerification(caller) || !(caller.credentials() instanceof Credentials.Presented presented))
+            return null;
+        var verification = presented.verification;
+        return verification == null ? null : verification.claims();
+    }
+
+    /**
+     * Returns whether the caller has a JWT that identifies nobody until {@link #verify} has run. This does not depend on whether
+     * authentication is enabled, because that may change during the call.
+     */
+    boolean needsVerification(Caller caller) {
+        if (!(config.tokens() instanceof TokenProvider.Jwt jwt)
+                || !(caller.credentials() instanceof Credentials.Presented presented)
+                || presented.token == null
+                || presented.verification != null) return false;
+        var cached = jwt.cached(presented.token);
+        if (cached != null) presented.verification = cached;
+        return cached == null;
+    }
+
+    /** Checks the signature of the caller's JWT. No other method does, so the others may run on an event loop. */
+    void verify(Caller caller) {
+        if (config.tokens() instanceof TokenProvider.Jwt jwt
+                && caller.credentials() instanceof Credentials.Presented presented
+                && presented.token != null) presented.verification = jwt.verify(presented.token);
     }
 
     private static @Nullable String token(Caller caller) {
-        return caller.credentials() instanceof Credentials.Presented presented ? presented.token() : null;
+        return caller.credentials() instanceof Credentials.Presented presented ? presented.token : null;
     }
 
     /** Returns the identity of the caller, or throws. A genuine JWT fails with the error that etcd gives on key access. */
     AuthInfo identify(Caller caller, AuthState auth) {
         var identity = find(caller, auth);
         if (identity != null) return identity;
-        throw new RequestException(
-                claims(token(caller)) == null ? EtcdError.INVALID_AUTH_TOKEN : EtcdError.AUTH_OLD_REVISION);
+        throw new RequestException(claims(caller) == null ? EtcdError.INVALID_AUTH_TOKEN : EtcdError.AUTH_OLD_REVISION);
     }
 
     /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
@@ -62,7 +86,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
         var identity = find(caller, member.state().auth());
         if (identity == null) return null;
         return identity.user().isEmpty() && caller.credentials() instanceof Credentials.Presented presented
-                ? presented.commonName().get()
+                ? presented.commonName.get()
                 : identity.user();
     }
 
@@ -71,9 +95,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
         var identity = find(caller, member.state().auth());
         if (AuthInfo.MEMBER.equals(identity)) return Client.MEMBER;
         if (identity != null && !identity.user().isEmpty()) return new Client(Client.Kind.USER, identity.user());
-        var name = caller.credentials() instanceof Credentials.Presented presented
-                ? presented.commonName().get()
-                : null;
+        var name = caller.credentials() instanceof Credentials.Presented presented ? presented.commonName.get() : null;
         return name == null || name.isEmpty()
                 ? Client.at(caller.origin().address())
                 : new Client(Client.Kind.CERTIFICATE, name);
@@ -102,7 +124,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
             var index = Longs.tryParse(token.substring(token.lastIndexOf('.') + 1)); // of its entry in the log
             return index != null && index > member.state().appliedIndex();
         }
-        var claims = claims(token);
+        var claims = claims(caller);
         return claims != null && Long.compareUnsigned(claims.login().authRevision(), auth.revision()) > 0;
     }
 }

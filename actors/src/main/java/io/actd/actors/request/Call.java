@@ -55,7 +55,6 @@ public final class Call implements Requester {
     private final RequestProcessor processor;
     private final Caller caller;
     private final CallTimes times;
-    private final MemoryBudgets memory;
 
     // Each is set by one step, and read by later ones.
     RequestMetrics.@Nullable Trace trace;
@@ -66,6 +65,7 @@ public final class Call implements Requester {
 
     private @Nullable AuthChecks permissions;
     private @Nullable Client client;
+    private MemoryBudgets memory;
 
     Call(RequestProcessor processor, Operation operation, Caller caller, @Nullable Call root) {
         this.processor = processor;
@@ -94,6 +94,14 @@ public final class Call implements Requester {
         var view = Objects.requireNonNullElse(caller.origin().memory(), processor.memory());
         var owner = view.client() instanceof Client known && known.kind() == Client.Kind.USER ? known : client();
         return view.forClient(owner, policy.priority().isPrivileged());
+    }
+
+    /** Verifies the JWT of the client's call. From then on the call uses the share of its user, if the token is valid. */
+    Done verifyToken() {
+        processor.authenticator.verify(caller);
+        client = null;
+        memory = clientMemory();
+        return Done.getInstance();
     }
 
     /** Returns the client and its metadata. */

@@ -81,13 +81,23 @@ public record Caller(
 
     /** What identifies the user. */
     public sealed interface Credentials {
-        /**
-         * What a client has sent.
-         *
-         * @param token null if absent (spec A-18)
-         * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
-         */
-        record Presented(@Nullable String token, Supplier<@Nullable String> commonName) implements Credentials {}
+        /** What a client has sent with one call. */
+        final class Presented implements Credentials {
+            public final @Nullable String token;
+            final Supplier<@Nullable String> commonName;
+
+            /** Null until the token is verified as a JWT. All steps of the call then use this result, whatever the cache holds. */
+            volatile TokenProvider.@Nullable Verification verification;
+
+            /**
+             * @param token null if absent (spec A-18)
+             * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
+             */
+            public Presented(@Nullable String token, Supplier<@Nullable String> commonName) {
+                this.token = token;
+                this.commonName = commonName;
+            }
+        }
 
         /** A user whom this process has authenticated, with the permissions that the user has now. */
         record Trusted(AuthInfo user) implements Credentials {}

@@ -8,7 +8,6 @@ import com.google.protobuf.Message;
 import io.actd.actors.activity.RecentActivity;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.scheduler.Client;
-import io.actd.actors.scheduler.Flow;
 import io.actd.actors.scheduler.Scheduler;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
@@ -33,6 +32,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Runs every request of a member, whatever transport it came from. It acts only on what the {@link Operation} declares:
  *
  * <pre>
- *   admit → validate → read index → authenticate and authorize → version → alarms → schedule → execute → reserve → audit
+ *   verify a JWT → admit → validate → read index → authenticate and authorize → version → alarms → schedule → execute → reserve → audit
  * </pre>
  *
  * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
@@ -118,10 +118,10 @@ public final class RequestProcessor {
         }
         var counted = counters(method.descriptor());
         call.trace = counted.trace(caller.traceParent());
-        var audited = audit(method, call.operation, caller);
-        var meter = begin(method, call, audited);
+        var meter = begin(method, call);
         counted.recordReceived(request.getSerializedSize());
-        return respond(call, awaitAudit(), body -> {
+        if (!call.outcome.isDone() && !reserveRequest(call)) call.fail(RpcException.noMemory());
+        return respond(call, verifyAndAdmit(method, call), body -> {
             var encoded = encoder.apply(body);
             counted.recordSent(body.sizeBytes());
             meter.onResponse(body.sizeBytes());
@@ -137,31 +137,62 @@ public final class RequestProcessor {
     public <Q extends Message> Source<ResponseBody, NotUsed> serve(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
         var call = new Call(this, method.operation().apply(method.prototype(), caller), caller, null);
-        var audited = audit == null ? null : new AuditedStream(call.memory(Budget.CALLS));
-        var meter = begin(method, call, audited);
+        var meter = begin(method, call);
+        boolean verified = !authenticator.needsVerification(caller);
+        if (verified) roleLimits.admit(method, call);
         if (call.outcome.isDone()) throw RpcException.of(call.outcome.exceptionNow());
         var counted = counters(method.descriptor());
+        var audited = audit == null ? null : new AuditedStream(call.memory(Budget.CALLS));
+        completeWith(call, audited);
         var received = requests.map(request -> {
             counted.recordReceived(request.getSerializedSize());
             meter.onStreamRequest(request.getSerializedSize());
             return request;
         });
-        if (audited != null)
-            received = received.mapAsync(1, request -> {
-                audited.onRequest(audit(method, method.operation().apply(request, caller), caller), request);
-                return awaitAudit().thenApply(capacity -> request);
-            });
-        var handler = method.handler();
-        var responses = handler != null
-                ? handler.serve(received, call)
-                : first(received)
-                        .flatMapConcat(request ->
-                                open(new Call(this, method.operation().apply(request, caller), caller, call)));
+        var responses = verified
+                ? received.via(responses(method, call, audited))
+                : received.flatMapPrefix(1, first -> verifyAndRespond(method, call, audited, first));
         return responses.via(new StreamLifecycle(call, response -> {
             counted.recordSent(response.sizeBytes());
             meter.onResponse(response.sizeBytes());
             if (audited != null) audited.onResponse(response.message());
         }));
+    }
+
+    private <Q extends Message> Flow<Q, ResponseBody, NotUsed> responses(
+            RpcMethod<Q> method, Call call, @Nullable AuditedStream audited) {
+        var caller = call.caller();
+        var requests = Flow.<Q>create();
+        if (audited != null)
+            requests = requests.mapAsync(1, request -> {
+                audited.onRequest(audit(method, method.operation().apply(request, caller), caller), request);
+                return awaitAudit().thenApply(capacity -> request);
+            });
+        var handler = method.handler();
+        return handler != null
+                ? requests.via(handler.serve(call))
+                : first(requests)
+                        .flatMapConcat(request ->
+                                open(new Call(this, method.operation().apply(request, caller), caller, call)));
+    }
+
+    /**
+     * Like {@link #verifyAndAdmit}, for a stream.
+     *
+     * @param first the first request, which holds memory while it waits; empty if the client has sent none
+     */
+    private <Q extends Message> Flow<Q, ResponseBody, ?> verifyAndRespond(
+            RpcMethod<Q> method, Call call, @Nullable AuditedStream audited, Iterable<Q> first) {
+        var request = first.iterator().hasNext() ? first.iterator().next() : method.prototype();
+        if (!reserveRequest(call, request)) throw RpcException.noMemory();
+        return Flow.completionStageFlow(scheduler
+                .submit(call, Operation.Work.VERIFY, call::verifyToken)
+                .whenComplete((verified, failure) -> call.requestMemory.close())
+                .thenApply(verified -> {
+                    roleLimits.admit(method, call);
+                    if (call.outcome.isDone()) throw RpcException.of(call.outcome.exceptionNow());
+                    return Flow.<Q>create().prepend(Source.from(first)).via(responses(method, call, audited));
+                }));
     }
 
     /**
@@ -173,6 +204,7 @@ public final class RequestProcessor {
     public <R extends Message> CompletableFuture<R> call(Operation operation, long term, Class<R> responseType) {
         var call = new Call(this, operation, self, null);
         call.term = term;
+        if (!reserveRequest(call)) call.fail(RpcException.noMemory());
         return respond(call, DONE, body -> small(body, responseType));
     }
 
@@ -226,7 +258,7 @@ public final class RequestProcessor {
         return Source.completionStageSource(opened).mapMaterializedValue(stage -> NotUsed.getInstance());
     }
 
-    private static <Q> Source<Q, NotUsed> first(Source<Q, NotUsed> requests) {
+    private static <Q> Flow<Q, Q, NotUsed> first(Flow<Q, Q, NotUsed> requests) {
         // Lazy, because a failed source would fail the stream at once, even if a request arrives.
         var missing = GrpcStatus.internal("grpc: received no request message");
         return requests.orElse(Source.lazySource(() -> Source.<Q>failed(new RpcException(missing))))
@@ -234,18 +266,16 @@ public final class RequestProcessor {
     }
 
     /** Starts the metrics of a client's call, and fails it if this member cannot serve it (spec O-1). */
-    private CallMeter begin(RpcMethod<?> method, Call call, Auditor.@Nullable Entry audited) {
+    private CallMeter begin(RpcMethod<?> method, Call call) {
         var caller = call.caller();
         var counted = counters(method.descriptor());
         var meter = new CallMeter(method, call);
         long startNanos = counted.recordStarted();
         metrics.recordClientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
         call.outcome.handle((response, failure) -> {
-            var status =
-                    failure == null ? GrpcStatus.OK : RpcException.of(failure).status();
+            var status = status(failure);
             counted.recordHandled(status.code(), startNanos);
             if (call.trace != null) call.trace.finish(status.code());
-            if (audited != null) audited.complete(status, response);
             meter.onEnd(status);
             return null;
         });
@@ -259,8 +289,38 @@ public final class RequestProcessor {
         call.failIfOutOfService();
         if (!caller.apiVersionIsUtf8()) call.fail(EtcdError.INVALID_CLIENT_API_VERSION);
         if (caller.requireLeader() && !member.status().hasLeader()) call.fail(EtcdError.NO_LEADER); // spec MD-2
-        roleLimits.admit(method, call);
         return meter;
+    }
+
+    private static GrpcStatus status(@Nullable Throwable failure) {
+        return failure == null ? GrpcStatus.OK : RpcException.of(failure).status();
+    }
+
+    /**
+     * Verifies a JWT that is not cached on a pool, and then admits the unary call. Until then the call has the share of its
+     * certificate or address, so a flood of invalid tokens waits behind itself.
+     */
+    private CompletableFuture<?> verifyAndAdmit(RpcMethod<?> method, Call call) {
+        if (call.outcome.isDone() || !authenticator.needsVerification(call.caller())) return admit(method, call);
+        return scheduler
+                .submit(call, Operation.Work.VERIFY, call::verifyToken)
+                .handle((verified, failure) -> {
+                    if (failure != null) call.fail(clientError(call, failure));
+                    return admit(method, call);
+                })
+                .thenCompose(admitted -> admitted);
+    }
+
+    /** Runs the steps of a unary call that need its user. The future fails if the call has failed. */
+    private CompletableFuture<?> admit(RpcMethod<?> method, Call call) {
+        completeWith(call, audit(method, call.operation, call.caller()));
+        roleLimits.admit(method, call);
+        return call.outcome.isDone() ? call.outcome : awaitAudit();
+    }
+
+    private static void completeWith(Call call, Auditor.@Nullable Entry audited) {
+        if (audited != null)
+            call.outcome.whenComplete((response, failure) -> audited.complete(status(failure), response));
     }
 
     /** Resolves the user now, because the token may expire before the call completes. */
@@ -278,7 +338,10 @@ public final class RequestProcessor {
     }
 
     private static boolean reserveRequest(Call call) {
-        var request = call.operation.request();
+        return reserveRequest(call, call.operation.request());
+    }
+
+    private static boolean reserveRequest(Call call, Message request) {
         int operations = request instanceof TxnRequest txn ? Txn.operations(txn) : 0;
         long bytes = CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES;
         if (call.requestMemory.tryResize(bytes)) return true;
@@ -289,10 +352,12 @@ public final class RequestProcessor {
         return true;
     }
 
-    /** Processes a unary call. It holds memory for the request until there is a response, and then for that. */
+    /** Processes a unary call. It holds the memory that is reserved for the request until there is a response, and then memory for that. */
     private <T> CompletableFuture<T> respond(Call call, CompletableFuture<?> start, Function<ResponseBody, T> encoder) {
-        if (!call.outcome.isDone() && !reserveRequest(call)) call.fail(RpcException.noMemory());
-        if (call.outcome.isDone()) return CompletableFuture.failedFuture(call.outcome.exceptionNow());
+        if (call.outcome.isDone()) {
+            call.requestMemory.close();
+            return CompletableFuture.failedFuture(call.outcome.exceptionNow());
+        }
         var response = new CompletableFuture<T>();
         call.outcome.handle((message, failure) -> failure != null && response.completeExceptionally(failure));
         response.handle((encoded, failure) -> failure != null && call.outcome.completeExceptionally(failure));
@@ -403,7 +468,7 @@ public final class RequestProcessor {
     }
 
     /** Records a request that has ended in the transport, because it was rejected for lack of memory or its client has gone. */
-    public void recordUnserved(Flow flow, long queuedNanos, boolean rejected) {
+    public void recordUnserved(io.actd.actors.scheduler.Flow flow, long queuedNanos, boolean rejected) {
         var client = activity.of(flow.client(), activity.nanoTime());
         client.addRequest(0);
         client.addResponse(0, queuedNanos, 0);

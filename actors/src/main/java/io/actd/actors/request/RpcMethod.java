@@ -8,6 +8,7 @@ import io.actd.persistence.operation.Operation;
 import io.actd.protocol.api.WatchResponse;
 import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public record RpcMethod<Q extends Message>(
     /** Serves a bidirectional stream. It passes each request to {@link Call#execute} or {@link Call#authorize}. */
     @FunctionalInterface
     public interface Handler<Q> {
-        Source<ResponseBody, NotUsed> serve(Source<Q, NotUsed> requests, Call call);
+        Flow<Q, ResponseBody, NotUsed> serve(Call call);
     }
 
     /** Returns the method with this name in the file that defines the request. */

@@ -20,9 +20,20 @@ public sealed interface TokenProvider {
         /** Returns a signed token with these claims. Throws {@link IllegalStateException} unless {@link #canIssue}. */
         String issue(JwtClaims claims);
 
-        /** Returns the claims of the token, or null if the token is invalid or has expired. */
+        /** Checks the signature, unless the token is cached. This can take milliseconds, so it must not run on an event loop. */
+        Verification verify(String token);
+
+        /** Returns the result of an earlier {@link #verify} if it is still cached, or else null. It is quick. */
         @Nullable
-        JwtClaims verify(String token);
+        Verification cached(String token);
+    }
+
+    /** The result of checking the signature of a JWT. */
+    @FunctionalInterface
+    interface Verification {
+        /** Returns the claims of the token, or null if the token is invalid or has expired by now. */
+        @Nullable
+        JwtClaims claims();
     }
 
     /** No tokens: users authenticate with client certificates. */

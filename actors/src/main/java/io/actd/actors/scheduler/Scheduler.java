@@ -29,6 +29,7 @@ public final class Scheduler {
         int cpus = Math.min(configured > 0 ? configured : Runtime.getRuntime().availableProcessors(), 8);
         var records = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.records-dispatcher"));
         var lists = system.dispatchers().lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
+        var clients = system.dispatchers().lookup(clientDispatcher());
         lessor = new LessorAdmission(system.executionContext(), clock);
         log = new LogAdmission(member, system.executionContext(), clock);
         replies = new MemoryQueue(
@@ -36,7 +37,8 @@ public final class Scheduler {
                 system.settings().config(),
                 system.executionContext(),
                 clock);
-        pools.put(Operation.Work.REPORT, new FairPool(1, system.dispatchers().lookup(clientDispatcher()), clock));
+        pools.put(Operation.Work.REPORT, new FairPool(1, clients, clock));
+        pools.put(Operation.Work.VERIFY, new FairPool(Math.max(1, cpus / 2), clients, clock));
         pools.put(Operation.Work.READ, new FairPool(2 * cpus, records, clock));
         pools.put(Operation.Work.CHUNK, new FairPool(cpus, lists, clock));
         pools.put(Operation.Work.PAGE, new FairPool(Math.max(1, cpus / 2), member.blockingExecutor(), clock));

@@ -7,6 +7,7 @@ import io.actd.actors.request.TokenProvider;
 import io.actd.persistence.operation.AuthInfo;
 import io.actd.persistence.state.auth.AuthState.UserDigest;
 import io.jsonwebtoken.Claims;
+import io.jsonwebtoken.ExpiredJwtException;
 import io.jsonwebtoken.JwtException;
 import io.jsonwebtoken.JwtParser;
 import io.jsonwebtoken.Jwts;
@@ -27,13 +28,19 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
     private static final String PASSWORD_DIGEST = "password_digest";
     private static final String PERMISSIONS_DIGEST = "permissions_digest";
 
-    /** Verifying a signature takes up to a hundred times as long as a Get, so valid tokens are cached. */
+    /** Verifying a signature takes up to a hundred times as long as a Get, so tokens with a valid one are cached. */
     private static final long CACHE_BYTES =
             Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 100);
 
     private static final int ENTRY_OVERHEAD_BYTES = 450;
 
-    private record VerifiedToken(JwtClaims claims, long expiresAtMillis) {}
+    private record VerifiedToken(JwtClaims signed, long expiresAtMillis, InstantSource time)
+            implements TokenProvider.Verification {
+        @Override
+        public @Nullable JwtClaims claims() {
+            return time.millis() < expiresAtMillis ? signed : null;
+        }
+    }
 
     private final SecureDigestAlgorithm<Key, ?> algorithm;
     private final @Nullable Key signingKey;
@@ -44,7 +51,7 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
             .executor(Runnable::run)
             .maximumWeight(CACHE_BYTES)
             .weigher((String token, VerifiedToken verified) ->
-                    token.length() + 2 * verified.claims.login().user().length() + ENTRY_OVERHEAD_BYTES)
+                    token.length() + 2 * verified.signed.login().user().length() + ENTRY_OVERHEAD_BYTES)
             .build();
 
     /**
@@ -101,19 +108,33 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
     }
 
     @Override
-    public @Nullable JwtClaims verify(String token) {
+    public TokenProvider.Verification verify(String token) {
         var verified = cache.getIfPresent(token);
         if (verified == null) {
             verified = parse(token);
-            if (verified == null) return null;
+            // Invalid tokens are not cached, because anybody could displace the valid ones with them.
+            if (verified == null) return () -> null;
             cache.put(token, verified);
         }
-        return time.millis() < verified.expiresAtMillis ? verified.claims : null;
+        return verified;
+    }
+
+    @Override
+    public TokenProvider.@Nullable Verification cached(String token) {
+        return cache.getIfPresent(token);
+    }
+
+    private Claims signedClaims(String token) {
+        try {
+            return parser.parseSignedClaims(token).getPayload();
+        } catch (ExpiredJwtException expired) {
+            return expired.getClaims(); // the library checks the signature first
+        }
     }
 
     private @Nullable VerifiedToken parse(String token) {
         try {
-            Claims claims = parser.parseSignedClaims(token).getPayload();
+            var claims = signedClaims(token);
             var expiration = claims.getExpiration();
             var digest = claims.get(PASSWORD_DIGEST) instanceof String password
                             && claims.get(PERMISSIONS_DIGEST) instanceof String permissions
@@ -122,7 +143,8 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
             return claims.get(USER) instanceof String user && claims.get(REVISION) instanceof Number revision
                     ? new VerifiedToken(
                             new JwtClaims(new AuthInfo(user, revision.longValue()), digest),
-                            expiration == null ? Long.MAX_VALUE : expiration.getTime())
+                            expiration == null ? Long.MAX_VALUE : expiration.getTime(),
+                            time)
                     : null;
         } catch (JwtException | IllegalArgumentException e) {
             return null;

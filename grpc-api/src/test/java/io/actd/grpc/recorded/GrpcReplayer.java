@@ -152,7 +152,8 @@ final class GrpcReplayer implements AutoCloseable {
     /** Removes the digest from a JWT. {@code JwtValidityTest} covers the deliberate differences that it makes. */
     private String asIssuedByEtcd(String token) {
         if (!(flags.login().tokens() instanceof JwtTokenProvider jwt)) return token;
-        return jwt.issue(new JwtClaims(Objects.requireNonNull(jwt.verify(token)).login(), null));
+        return jwt.issue(
+                new JwtClaims(Objects.requireNonNull(jwt.verify(token).claims()).login(), null));
     }
 
     private void expect(String where, JsonNode step) throws Exception {

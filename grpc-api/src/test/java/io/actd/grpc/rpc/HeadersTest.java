@@ -66,6 +66,6 @@ class HeadersTest {
     }
 
     private static String token(String... headers) {
-        return ((Caller.Credentials.Presented) read(headers).credentials()).token();
+        return ((Caller.Credentials.Presented) read(headers).credentials()).token;
     }
 }

@@ -56,9 +56,9 @@ class TokenKeysTest {
         for (var name : new String[] {"own.pub", "own.crt"}) {
             var verifying = read(method, name, "");
             assertFalse(verifying.canIssue());
-            assertEquals(signing.verify(token), verifying.verify(token));
+            assertEquals(signing.verify(token).claims(), verifying.verify(token).claims());
         }
-        assertEquals(claims, signing.verify(token));
+        assertEquals(claims, signing.verify(token).claims());
     }
 
     @Test
@@ -69,7 +69,7 @@ class TokenKeysTest {
                 "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJ1c2VybmFtZSI6ImFsaWNlIiwicmV2aXNpb24iOjd9.eQaOTMd9xSfiZ5TJwvt3S_jZbZKqdvsyc1N6b4Iysvs";
         assertEquals(
                 new JwtClaims(new AuthInfo("alice", 7), null),
-                read("HS256", "", "secret").verify(foreign));
+                read("HS256", "", "secret").verify(foreign).claims());
     }
 
     @Test

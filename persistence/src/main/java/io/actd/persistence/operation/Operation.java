@@ -145,6 +145,8 @@ public interface Operation {
         LOOKUP,
         /** A large report from memory, which must not wait for reads of a stalled disk. */
         REPORT,
+        /** Checking the signature of a token. */
+        VERIFY,
         /** A few records of the store. */
         READ,
         /** A short range, or one piece of a large response or of a watch's history. */

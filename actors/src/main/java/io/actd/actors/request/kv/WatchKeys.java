@@ -11,6 +11,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** One request of a watch stream (spec watch.md). By itself, it opens a stream with that one request. */
@@ -21,8 +22,8 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
     }
 
     /** Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. */
-    public static Source<ResponseBody, NotUsed> serve(Source<WatchRequest, NotUsed> requests, Call call) {
-        return requests.via(new WatchBridge(call));
+    public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
+        return Flow.fromGraph(new WatchBridge(call));
     }
 
     @Override
@@ -53,6 +54,6 @@ public record WatchKeys(WatchRequest request) implements StreamOperation {
 
     @Override
     public Source<ResponseBody, NotUsed> open(Call call) {
-        return serve(Source.single(request), call);
+        return Source.single(request).via(serve(call));
     }
 }

@@ -16,7 +16,7 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.Flow;
 
 /** Renews a lease (spec L-10 to L-14). */
 public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure {
@@ -24,8 +24,8 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
     private static final int MAX_INLINE_KEYS = 64;
 
     /** Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15). */
-    public static Source<ResponseBody, NotUsed> serve(Source<LeaseKeepAliveRequest, NotUsed> requests, Call call) {
-        return requests.via(new KeepAlivePipeline(call));
+    public static Flow<LeaseKeepAliveRequest, ResponseBody, NotUsed> serve(Call call) {
+        return Flow.fromGraph(new KeepAlivePipeline(call));
     }
 
     @Override
