@@ -4,10 +4,12 @@ import static io.actd.grpc.TestServer.await;
 import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.operation.Operation.Priority;
 import io.actd.protocol.api.Compare;
@@ -18,17 +20,22 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.UndoRequest;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +128,51 @@ class SchedulingTest {
         resume();
         assertEquals(
                 1 + held.size() + 1, new TestCalls(server).put(PUT).getHeader().getRevision());
+    }
+
+    @Test
+    void longCommandWaitsForAnElection_pauseAfterItExcludesThatTime() throws Exception {
+        var election = Duration.ofHours(1);
+        var skippedNanos = new AtomicLong();
+        var delays = new CopyOnWriteArrayList<Duration>();
+        var clock = new Clock() {
+            @Override
+            public long nanoTime() {
+                return System.nanoTime() + skippedNanos.get();
+            }
+
+            @Override
+            public long epochMillis() {
+                return System.currentTimeMillis();
+            }
+
+            @Override
+            public void schedule(Duration delay, Runnable task) {
+                delays.add(delay);
+                Clock.system().schedule(delay, task);
+            }
+        };
+        server = TestServer.start(dir, clock, api -> member = new FaultInjectingMember(api));
+        server.awaitFeatures();
+        var calls = new TestCalls(server);
+        long revision = calls.put(PUT).getHeader().getRevision();
+        var undo = UndoRequest.newBuilder()
+                .setKey(bytes("k"))
+                .setToRevision(revision - 1)
+                .setUnchangedSince(revision)
+                .build();
+        member.heldProposals = held;
+        var undone = ExtensionGrpc.newFutureStub(server.channel()).undo(undo);
+        await("it is proposed", () -> held.size() == 1);
+        member.heldProposals = null;
+        calls.put("other", "v");
+        skippedNanos.set(election.toNanos());
+        delays.clear();
+        resume();
+        undone.get();
+
+        assertFalse(delays.isEmpty(), "there is a pause, because another client has written");
+        assertTrue(Collections.max(delays).compareTo(election) < 0, delays::toString);
     }
 
     @Test

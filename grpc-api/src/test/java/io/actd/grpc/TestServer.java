@@ -170,6 +170,12 @@ public final class TestServer implements AutoCloseable {
                 environment(clock, MemoryBudgets.ofHeap(1 << 30)));
     }
 
+    /** With this clock and this view of the member. */
+    static TestServer start(Path dir, Clock clock, UnaryOperator<MemberApi> view) throws Exception {
+        var environment = environment(clock, MemoryBudgets.ofHeap(1 << 30));
+        return start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 0, view, null, "", environment);
+    }
+
     private static Environment environment(Clock clock, MemoryBudgets memory) {
         return new Environment(clock, new SystemDisk(), new Random(7), new Failpoints(), memory);
     }

@@ -9,6 +9,9 @@ import io.actd.protocol.Outcome;
 public interface ResponseCallback {
     void complete(Outcome outcome);
 
+    /** Called first if this member has applied the command, with the time that the applier spent on it, in nanoseconds. */
+    default void onApplied(long applyNanos) {}
+
     /**
      * Called instead of {@link #complete} if the response contains key-values that have yet to be read from the store.
      * Runs on the applier's thread directly after the command. By default, reads a small response immediately and drops

@@ -204,10 +204,12 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             var entry = committed.remove();
             endBytes -= entry.payload().bytes().length;
             var applied = apply(entry);
-            startNanos = recordLatency(applied, startNanos);
+            long applyNanos = clock.nanoTime() - startNanos;
+            startNanos += applyNanos;
+            recordLatency(applied, applyNanos);
             if (applied.requestId() != 0) {
                 dependencies.metrics().applied(applied.requestId(), entry.index());
-                prepareResponse(applied, completions);
+                prepareResponse(applied, applyNanos, completions);
             }
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
@@ -235,23 +237,18 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     /** Only the member whose client is waiting reads the response's key-values. */
-    private void prepareResponse(ApplyResult applied, List<Runnable> completions) {
+    private void prepareResponse(ApplyResult applied, long applyNanos, List<Runnable> completions) {
         var outcome = applied.outcome();
         var callback = outcome == null ? null : pending.remove(applied.requestId());
         if (outcome == null || callback == null) return;
+        callback.onApplied(applyNanos);
         completions.add(
                 applied.deferred() == null ? () -> callback.complete(outcome) : callback.prepare(applied.deferred()));
     }
 
-    /** Records how long this command took and returns the current time. */
-    private long recordLatency(ApplyResult applied, long startNanos) {
-        long now = clock.nanoTime();
-        if (!applied.op().isEmpty()) {
-            dependencies
-                    .metrics()
-                    .applied(applied.op(), !(applied.outcome() instanceof Outcome.Failure), now - startNanos);
-        }
-        return now;
+    private void recordLatency(ApplyResult applied, long applyNanos) {
+        if (!applied.op().isEmpty())
+            dependencies.metrics().applied(applied.op(), !(applied.outcome() instanceof Outcome.Failure), applyNanos);
     }
 
     private void onInstall(ReceivedSnapshot snapshot) {

@@ -68,15 +68,6 @@ final class Proposer {
         });
     }
 
-    /** A command that the applier rejects has gone through the log too. A flood of them would otherwise look like a stalled log. */
-    private static boolean wasApplied(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Failure failure)) return true;
-        int code = failure.error().code();
-        return code != GrpcStatus.UNKNOWN
-                && code != EtcdError.TIMEOUT.code()
-                && failure.error() != EtcdError.DEADLINE_EXCEEDED;
-    }
-
     /** Spec L-1. */
     private long newLeaseId() {
         long id = member.nextRequestId() & Long.MAX_VALUE;
@@ -116,6 +107,9 @@ final class Proposer {
         private final InternalRaftRequest entry;
         private final CompletableFuture<ResponseBody> response = new CompletableFuture<>();
         private Cost cost = Cost.LOOKUP;
+
+        /** The time that the applier spent on the command, even if it rejected it; -1 until then. */
+        private long applyNanos = -1;
 
         Proposal(Command asSent, Call call, LogAdmission.Permit permit, int attempt) {
             this.permit = permit;
@@ -197,7 +191,7 @@ final class Proposer {
          * the error also finds the alarm (spec MT-6).
          */
         private CompletableFuture<ResponseBody> rejectForSpace() {
-            permit.release(false);
+            permit.release(false, 0);
             return call.processor().schedule(call, Work.PAGE, () -> {
                 RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
                 var caller = call.processor()
@@ -239,7 +233,7 @@ final class Proposer {
          */
         @Override
         public void complete(Outcome outcome) {
-            leaveLog(wasApplied(outcome));
+            leaveLog();
             switch (outcome) {
                 case Outcome.Success(var message) -> response.complete(call.body(message));
                 case Outcome.Failure(var error, var detail) -> {
@@ -251,9 +245,17 @@ final class Proposer {
             }
         }
 
-        private void leaveLog(boolean applied) {
+        @Override
+        public void onApplied(long nanos) {
+            applyNanos = nanos;
+        }
+
+        private void leaveLog() {
             pendingBytes(cost).addAndGet(-cost.heapBytes());
-            call.times().add(CallTimes.Phase.LOG, permit.release(applied));
+            boolean applied = applyNanos >= 0;
+            // A very long command times out while it is being applied.
+            long nanos = applied ? applyNanos : member.state().applyingNanos();
+            call.times().add(CallTimes.Phase.LOG, permit.release(applied, nanos));
         }
 
         private void retry() {
@@ -269,7 +271,7 @@ final class Proposer {
         /** Opens the response on the applier's thread, before a compaction can follow, and reads the store on another one. */
         @Override
         public Runnable prepare(DeferredResponse deferred) {
-            leaveLog(true);
+            leaveLog();
             var cached = deferred.readIfCached();
             if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize()))
                 return () -> response.complete(call.body(cached));

@@ -80,7 +80,7 @@ public final class LogAdmission {
             } catch (RuntimeException | StackOverflowError e) {
                 response = CompletableFuture.failedFuture(e);
             }
-            response.handle((value, failure) -> release(false));
+            response.handle((value, failure) -> release(false, 0));
             return response;
         }
 
@@ -88,8 +88,9 @@ public final class LogAdmission {
          * Lets the next command in. Returns how long the permit was held, in nanoseconds; 0 if it was released before.
          *
          * @param applied whether the command has certainly gone through the log, so that its latency counts
+         * @param applyNanos how long it has occupied the applier, which excludes its time in queues, replication and elections
          */
-        public long release(boolean applied) {
+        public long release(boolean applied, long applyNanos) {
             if (released) return 0;
             released = true;
             long now = clock.nanoTime();
@@ -105,8 +106,10 @@ public final class LogAdmission {
                                         1, member.state().membership().voters().size()));
             if (share == bulk) bulk.charge(requester::flow, heldNanos);
             // While others write too, they get the applier for as long as this command had it.
-            if (share == bulk && Math.max(entries, member.status().commitIndex() - startIndex) > 1)
-                clock.schedule(Duration.ofNanos(heldNanos), () -> bulk.release(cost));
+            if (share == bulk
+                    && applyNanos > 0
+                    && Math.max(entries, member.status().commitIndex() - startIndex) > 1)
+                clock.schedule(Duration.ofNanos(applyNanos), () -> bulk.release(cost));
             else share.release(cost);
             return heldNanos;
         }

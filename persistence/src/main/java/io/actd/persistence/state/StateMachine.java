@@ -29,6 +29,7 @@ import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,9 @@ public final class StateMachine implements AutoCloseable {
 
     /** Installing a snapshot replaces it. */
     private volatile AppliedState current;
+
+    /** When the writer began the entry that it is applying; 0 between entries. */
+    private final AtomicLong applyingSinceNanos = new AtomicLong();
 
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
@@ -167,6 +171,7 @@ public final class StateMachine implements AutoCloseable {
         var consistentIndex = current.consistentIndex;
         Invariant.check(
                 entry.index() == consistentIndex.index() + 1, "apply-in-order", entry.index(), consistentIndex.index());
+        applyingSinceNanos.setRelease(environment.clock().nanoTime() | 1);
         var applied =
                 switch (entry.type()) {
                     case NORMAL -> applyCommand(entry.payload());
@@ -174,7 +179,14 @@ public final class StateMachine implements AutoCloseable {
                 };
         consistentIndex.advanceTo(entry.index(), entry.term());
         current.appliedRevision = store().revision();
+        applyingSinceNanos.setRelease(0);
         return applied;
+    }
+
+    /** Returns how long the writer has been applying its current entry, in nanoseconds; 0 if it is applying none. */
+    public long applyingNanos() {
+        long since = applyingSinceNanos.get();
+        return since == 0 ? 0 : Math.max(0, environment.clock().nanoTime() - since);
     }
 
     private ApplyResult applyCommand(Payload payload) {

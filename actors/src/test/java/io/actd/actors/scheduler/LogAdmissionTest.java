@@ -1,0 +1,40 @@
+package io.actd.actors.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.actd.actors.lease.SingleMemberLog;
+import io.actd.persistence.operation.Operation.Priority;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.PutRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LogAdmissionTest {
+    @Test
+    void longCommandWhileOthersWrite_nextOneWaitsAsLongAsItTookToApply() {
+        var clock = new VirtualClock();
+        var requester = Requester.of(new Flow(Priority.BULK, Client.MEMBER, ""));
+        var permits = new ArrayList<LogAdmission.Permit>();
+        try (var member = new SingleMemberLog()) {
+            var log = new LogAdmission(member, Runnable::run, clock);
+            for (int i = 0; i < 2; i++) {
+                var unused = log.admit(requester, 0, true, permit -> {
+                    permits.add(permit);
+                    return new CompletableFuture<Void>();
+                });
+                member.run(InternalRaftRequest.newBuilder()
+                        .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"))));
+            }
+            clock.advance(Duration.ofSeconds(5));
+            permits.getFirst().release(true, Duration.ofMillis(100).toNanos());
+
+            clock.advance(Duration.ofMillis(99));
+            assertEquals(1, permits.size());
+            clock.advance(Duration.ofMillis(1));
+            assertEquals(2, permits.size());
+        }
+    }
+}
