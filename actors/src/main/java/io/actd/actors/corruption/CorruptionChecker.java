@@ -62,7 +62,9 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         COMPARE_COMPACTIONS,
         /** Repeats while a comparison, a hash request or a repair is pending. */
         POLL,
-        HASH_STEP
+        HASH_STEP,
+        /** A defragmentation or a client's hash request may have found corrupt data. */
+        READ_FAILURE
     }
 
     private record SnapshotOpened(SnapshotReceiver.OpenResponse response) implements Command {}
@@ -122,6 +124,9 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         repeat(Tick.COMPARE_STORES, dependencies.checks().periodicInterval());
         repeat(Tick.COMPARE_COMPACTIONS, dependencies.checks().compactHashInterval());
         if (member.state().isCorrupt()) schedulePoll();
+        var self = context.getSelf();
+        member.state().setReadFailureListener(() -> self.tell(Tick.READ_FAILURE));
+        self.tell(Tick.READ_FAILURE); // a defragmentation may have started before this actor
     }
 
     private void repeat(Tick tick, Duration interval) {
@@ -144,6 +149,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             case Tick.COMPARE_COMPACTIONS -> compareCompactions();
             case Tick.POLL -> poll();
             case Tick.HASH_STEP -> onHashStep();
+            case Tick.READ_FAILURE -> onReadFailure();
         }
         return this;
     }
@@ -236,6 +242,11 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         if (initialCheck == null && !onlyReplicasDiffer)
             repairer.raiseAlarm(ofCompaction ? 0 : Collections.min(members));
         completeInitialCheck(false);
+    }
+
+    private void onReadFailure() {
+        var reason = member.state().takeReadFailure();
+        if (reason != null) onCorrupt(reason);
     }
 
     private void onCorrupt(String reason) {

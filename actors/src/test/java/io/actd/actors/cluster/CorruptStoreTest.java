@@ -11,11 +11,14 @@ import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +128,37 @@ class CorruptStoreTest {
                     request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
             awaitRepair(follower);
         }
+    }
+
+    @Test
+    void defragmentationReadsCorruptValue_storeIsReplaced() throws Exception {
+        try (var cluster = TestCluster.ofThree(dir, CorruptionCheckSettings.NONE)) {
+            var follower = cluster.follower();
+            var state = follower.api().state();
+            TestCluster.await("blob files are in use", () -> state.members().allows(Feature.BLOB_FILES));
+            flush(follower);
+            var value = "v".repeat(4096);
+            for (int i = 0; i < 2; i++) ok(follower.put("k", value));
+            flush(follower);
+            long revision = state.store().revision();
+            ok(follower.propose(request ->
+                    request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
+            TestCluster.await("the first value is garbage", () -> state.store().recordCount() == 1);
+            flush(follower);
+            follower.corruptBlobFiles();
+            var corrupt = state.store();
+
+            assertThrows(UncheckedIOException.class, () -> state.maintenance().defragment(nanos -> {}));
+
+            TestCluster.await("the store is replaced", () -> state.store() != corrupt);
+            assertEquals(value, follower.valueOf("k"));
+        }
+    }
+
+    private static void flush(TestMember member) {
+        var flushed = new CompletableFuture<Boolean>();
+        member.api().afterFlush(() -> flushed.complete(true));
+        awaitResult(flushed);
     }
 
     @Test

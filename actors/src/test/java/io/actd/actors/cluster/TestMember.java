@@ -29,6 +29,7 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
 import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.BlobBackend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
@@ -60,6 +61,8 @@ import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -375,6 +378,16 @@ final class TestMember {
             throw new AssertionError("a record is not a KeyValue", e);
         }
         assertFalse(changed.isEmpty());
+    }
+
+    /** Overwrites the content of its blob files, as a failing disk might. */
+    void corruptBlobFiles() throws IOException {
+        try (var files = Files.walk(config.dataDir())) {
+            var blobs = files.filter(file -> file.getParent().endsWith(BlobBackend.BLOBS))
+                    .toList();
+            assertFalse(blobs.isEmpty());
+            for (var file : blobs) Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
+        }
     }
 
     HashKVResponse hash() {

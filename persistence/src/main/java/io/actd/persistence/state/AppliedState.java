@@ -37,7 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
 final class AppliedState implements State {
@@ -56,6 +58,9 @@ final class AppliedState implements State {
     final RequestDeduplicator requests;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
+
+    /** [volatile] see {@link StateMachine#takeReadFailure} */
+    final AtomicReference<@Nullable String> readFailure = new AtomicReference<>();
     /** See {@link StateMachine#appliedRevision}. */
     volatile long appliedRevision;
 

@@ -68,6 +68,8 @@ public final class StateMachine implements AutoCloseable {
     /** When the writer began the entry that it is applying; 0 between entries. */
     private final AtomicLong applyingSinceNanos = new AtomicLong();
 
+    volatile Runnable onReadFailure = () -> {};
+
     private StateMachine(AppliedState initial, Environment environment, Options options, ResponseHeaders headers) {
         this.environment = environment;
         this.options = options;
@@ -318,6 +320,16 @@ public final class StateMachine implements AutoCloseable {
      */
     public boolean isCorrupt() {
         return current.corrupt;
+    }
+
+    /** Sets the only listener that runs when {@link #takeReadFailure} has something to return. It must not block. */
+    public void setReadFailureListener(Runnable listener) {
+        onReadFailure = listener;
+    }
+
+    /** Returns the corruption that {@link #maintenance} has found in the current store since the last call, or null. */
+    public @Nullable String takeReadFailure() {
+        return current.readFailure.getAndSet(null);
     }
 
     /** Durably marks this store as corrupt. Blocking I/O. */

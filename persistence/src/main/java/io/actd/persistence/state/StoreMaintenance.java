@@ -1,5 +1,6 @@
 package io.actd.persistence.state;
 
+import com.google.common.base.Throwables;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
@@ -8,6 +9,8 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashResponse;
+import io.actd.raft.LogRollbackException;
+import java.io.UncheckedIOException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -77,15 +80,30 @@ public record StoreMaintenance(StateMachine machine) {
      * @param pause see {@link MvccStore#defragment}
      */
     public void defragment(LongConsumer pause) {
-        machine.readTables(state -> {
+        scan(state -> {
             state.store.defragment(pause);
             return state;
         });
     }
 
+    /** Runs a pass over the store, and reports a wrong checksum or a missing file. A full disk is no reason to distrust the store. */
+    private <T> T scan(Function<AppliedState, T> read) {
+        return machine.readTables(state -> {
+            try {
+                return read.apply(state);
+            } catch (UncheckedIOException e) {
+                if (Throwables.getRootCause(e) instanceof LogRollbackException corruption) {
+                    state.readFailure.set(corruption.getMessage());
+                    machine.onReadFailure.run();
+                }
+                throw e;
+            }
+        });
+    }
+
     private Outcome serve(Function<AppliedState, Outcome> read) {
         try {
-            return machine.readTables(read);
+            return scan(read);
         } catch (BackendClosedException e) {
             return Outcome.failure(EtcdError.STOPPED);
         }
