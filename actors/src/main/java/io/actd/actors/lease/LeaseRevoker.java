@@ -1,10 +1,12 @@
 package io.actd.actors.lease;
 
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ReadApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Revokes expired leases (spec L-5), and holds their keep-alives until the revocation is applied (spec L-12). Confined
@@ -16,6 +18,7 @@ final class LeaseRevoker {
     private static final int MAX_IN_FLIGHT = 500;
     private static final int BACKLOG_PER_REVOCATION = 20;
 
+    private final ReadApi member;
     private final LessorLeadership leadership;
     private final LeaseProposer proposer;
     private final LeaseResponses responses;
@@ -25,15 +28,20 @@ final class LeaseRevoker {
     /** Proposed revocations without an outcome, including those of earlier terms. */
     private int inFlight;
 
+    /** A lease with many keys whose revocation is in flight. The next revocation waits for it, so that other writes go between them. */
+    private @Nullable TrackedLease large;
+
     /** Keep-alives in the {@link TrackedLease#waiters} of all leases. */
     private int waiting;
 
     LeaseRevoker(
+            ReadApi member,
             LessorLeadership leadership,
             LeaseProposer proposer,
             LeaseResponses responses,
             LessorSettings settings,
             MemberMetrics metrics) {
+        this.member = member;
         this.leadership = leadership;
         this.proposer = proposer;
         this.responses = responses;
@@ -44,14 +52,20 @@ final class LeaseRevoker {
     /** Proposes revocations up to the limit; each one that completes frees a slot for the next. */
     void revokeExpired(LeaseExpiryQueue leases) {
         int limit = Math.clamp(leases.backlog() / BACKLOG_PER_REVOCATION, USUAL_IN_FLIGHT, MAX_IN_FLIGHT);
-        for (var lease : leases.pollExpired(leadership.nowMillis(), limit - inFlight)) {
+        // After a new promotion, the ID belongs to another object.
+        while (inFlight < limit && (large == null || leases.find(large.id) != large)) {
+            var expired = leases.pollExpired(leadership.nowMillis(), 1);
+            if (expired.isEmpty()) return;
+            var lease = expired.getFirst();
             inFlight++;
+            large = member.state().leases().hasManyKeys(lease.id) ? lease : null;
             proposer.revoke(leadership.term(), lease, outcome -> new Lessor.RevokeCompleted(lease, outcome));
         }
     }
 
     void onRevokeCompleted(TrackedLease lease, Outcome outcome) {
         inFlight--;
+        if (lease == large) large = null;
         var leases = leadership.leases();
         if (leases == null) return;
         if (outcome instanceof Outcome.Success) metrics.leaseExpired();

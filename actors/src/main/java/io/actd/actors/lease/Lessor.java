@@ -144,7 +144,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         var responses = new LeaseResponses(member);
         this.proposer = new LeaseProposer(log, member, context.getSelf());
         this.leadership = new LessorLeadership(member, proposer, settings, clock);
-        this.revoker = new LeaseRevoker(leadership, proposer, responses, settings, metrics);
+        this.revoker = new LeaseRevoker(member, leadership, proposer, responses, settings, metrics);
         this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, responses, metrics);
         this.lists = new LeaseListBatcher(leadership, new LeaseListings(member), context.getSelf());
         leadership.recover();

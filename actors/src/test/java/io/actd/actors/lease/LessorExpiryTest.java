@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.operation.Command;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -111,6 +112,22 @@ class LessorExpiryTest {
             fixture.settle();
         }
         assertEquals(700, fixture.member.takeProposed().size());
+        fixture.awaitNoLeases();
+    }
+
+    @Test
+    void leasesWithManyKeysExpire_areRevokedOneAtATime() {
+        for (int lease = 1; lease <= 2; lease++) {
+            fixture.grant(lease, 5);
+            for (int i = 0; i < Command.MANY_KEYS; i++) fixture.put(lease + "/" + i, lease);
+        }
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(6);
+        for (int i = 0; i < 2; i++) {
+            assertEquals(1, fixture.member.heldProposals());
+            fixture.member.applyHeld();
+            fixture.settle();
+        }
         fixture.awaitNoLeases();
     }
 

@@ -6,6 +6,7 @@ import static io.actd.persistence.mvcc.KeyHistory.readVarint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,20 @@ public final class PackedKeyMap {
         var cursor = new Cursor(block);
         cursor.next();
         return cursor.key();
+    }
+
+    /**
+     * Counts the keys that start with a prefix, without decoding them, and stops once it has reached {@code limit}. The count
+     * includes the other keys of the first and the last block, so it may be a few hundred too high.
+     */
+    public synchronized int estimateCount(byte[] prefix, int limit) {
+        int count = 0;
+        for (var block : blocks.tailMap(Objects.requireNonNullElse(blocks.floorKey(prefix), prefix))
+                .entrySet()) {
+            if (count >= limit || (count > 0 && sharedBytes(prefix, block.getKey()) < prefix.length)) break;
+            for (var cursor = new Cursor(block); cursor.next(); ) count++;
+        }
+        return count;
     }
 
     /** Removes all entries and passes them to {@code action} in key order, freeing their memory as it goes. */

@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
  * {@link Effect} writes and cannot.
  */
 public interface Command extends Operation {
+    /** A command whose deletes visit this many keys takes long to apply. */
+    int MANY_KEYS = 4096;
+
     /** The changes of an accepted command. Runs on the writer thread, on the state that was evaluated. It must not throw. */
     @FunctionalInterface
     interface Effect {

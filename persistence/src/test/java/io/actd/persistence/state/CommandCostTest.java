@@ -7,11 +7,20 @@ import static io.actd.persistence.state.TestRequests.put;
 import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.Operation;
 import io.actd.persistence.operation.Operation.Work;
+import io.actd.persistence.state.history.Compact;
 import io.actd.persistence.state.kv.DeleteRange;
 import io.actd.persistence.state.kv.Put;
 import io.actd.persistence.state.kv.Txn;
+import io.actd.persistence.state.lease.LeaseRevoke;
+import io.actd.persistence.state.quota.QuotaSet;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.extension.Quota;
+import io.actd.protocol.extension.QuotaSetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +44,35 @@ class CommandCostTest {
         var again = put("k", "").setIgnoreValue(true);
         assertEquals(cost(new Put(first.build())), cost(new Put(again.build())));
         assertEquals(cost(new Put(first.build())), cost(new Txn(txn(op(again)).build())));
+    }
+
+    @Test
+    void revocation_takesLongOnlyForTheLeaseWithManyKeys() {
+        var fill = txn();
+        for (long lease = 1; lease <= 3; lease++) {
+            machine.grant(lease, 60);
+            for (int i = 0; i < (lease == 2 ? Command.MANY_KEYS : 1000); i++)
+                fill.addSuccess(op(put(lease + "/" + i, "").setLease(lease)));
+        }
+        machine.txn(fill);
+        for (long lease = 0; lease <= 4; lease++) {
+            var revoke =
+                    new LeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+            assertEquals(lease == 2 ? Work.PAGE : Work.LOOKUP, cost(revoke).work(), "lease " + lease);
+        }
+    }
+
+    @Test
+    void quotaOfAPrefix_makesItsCreationAndCompactionsLong() {
+        var quota = Quota.newBuilder().setPrefix(ByteString.copyFromUtf8("a"));
+        var remove = QuotaSetRequest.newBuilder().setQuota(quota).build();
+        var create = QuotaSetRequest.newBuilder().setQuota(quota.setMaxKeys(1)).build();
+        var compact = new Compact(CompactionRequest.getDefaultInstance());
+        assertEquals(Work.LOOKUP, cost(compact).work());
+        assertEquals(Work.PAGE, cost(new QuotaSet(create)).work());
+        machine.apply(command().setQuotaSet(create));
+        assertEquals(Work.PAGE, cost(compact).work());
+        assertEquals(Work.LOOKUP, cost(new QuotaSet(remove)).work());
     }
 
     @Test

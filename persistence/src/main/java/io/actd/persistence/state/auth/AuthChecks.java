@@ -1,6 +1,5 @@
 package io.actd.persistence.state.auth;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.operation.AuthInfo;
@@ -8,7 +7,6 @@ import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.state.lease.LeaseView;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -23,7 +21,7 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView le
 
     /** How strict the checks are. */
     public enum Mode {
-        /** For a command that the applier checks again: looks only at the first keys of a lease, so that it is quick. */
+        /** For a command that the applier checks again: checks only a few keys of a lease, so that it is quick. */
         PRELIMINARY,
         FULL,
         /** For a read of keys, which also rejects an auth revision newer than this member's (spec A-24). */
@@ -67,18 +65,25 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseView le
 
     @Override
     public void requireLeaseRead(long leaseId) {
-        requireKeysOf(leaseId, this::requireRead);
+        requireKeysOf(leaseId, false);
     }
 
     @Override
     public void requireLeaseWrite(long leaseId) {
-        requireKeysOf(leaseId, this::requireWrite);
+        requireKeysOf(leaseId, true);
     }
 
-    private void requireKeysOf(long leaseId, Consumer<KeyRange> check) {
+    /** Checks one key in each permitted range and skips the others, so a lease with millions of keys does not hold up the applier. */
+    private void requireKeysOf(long leaseId, boolean write) {
         if (isRoot()) return;
         int limit = mode == Mode.PRELIMINARY ? PRELIMINARY_LEASE_KEYS : Integer.MAX_VALUE;
-        for (var key : Iterables.limit(leases.keysOf(leaseId), limit)) check.accept(KeyRange.of(key, ByteString.EMPTY));
+        var key = leases.ceilingKey(leaseId, ByteString.EMPTY);
+        for (int checked = 0; key != null && checked < limit; checked++) {
+            if (write) requireWrite(KeyRange.of(key, ByteString.EMPTY));
+            else requireRead(KeyRange.of(key, ByteString.EMPTY));
+            var end = auth.endOfPermission(identity().user(), write, key);
+            key = end == null ? null : leases.ceilingKey(leaseId, end);
+        }
         requireUser();
     }
 }

@@ -29,13 +29,18 @@ public interface AuthQuery extends Query {
     @Override
     default void validate(RequestLimits limits) {}
 
+    /** There may be hundreds of thousands of users, roles or permissions to list. */
     @Override
     default Cost cost(State state) {
-        return Cost.LOOKUP;
+        return Cost.LOOKUP.with(Work.REPORT);
     }
 
     /** Tells anybody whether authentication is enabled. */
     record Status(AuthStatusRequest request) implements AuthQuery {
+        @Override
+        public Cost cost(State state) {
+            return Cost.LOOKUP;
+        }
 
         @Override
         public void authorize(Permissions caller, State state) {

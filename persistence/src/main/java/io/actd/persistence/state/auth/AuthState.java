@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -208,13 +209,26 @@ public final class AuthState {
         if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
         var user = user(caller.user());
         if (user == null) return EtcdError.PERMISSION_DENIED;
-        if (isRoot(user)) return null;
+        return isRoot(user) || KeyRanges.cover(ranges(user, allowed), key, rangeEnd)
+                ? null
+                : EtcdError.PERMISSION_DENIED;
+    }
+
+    /** Returns the end of a permitted range that contains the key, or null if it has no upper bound. The user must have that permission. */
+    @Nullable
+    ByteString endOfPermission(String user, boolean write, ByteString key) {
+        var end = KeyRanges.furthestEnd(
+                ranges(requireUser(user), write ? RolePermissions::write : RolePermissions::read), key.toByteArray());
+        return end == null ? null : ByteString.copyFrom(end);
+    }
+
+    private List<KeyRanges> ranges(User user, Function<RolePermissions, KeyRanges> allowed) {
         var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
         for (var name : user.getRolesList()) {
             var permissions = find(roles, name);
             if (permissions != null) ranges.add(allowed.apply(permissions));
         }
-        return KeyRanges.cover(ranges, key, rangeEnd) ? null : EtcdError.PERMISSION_DENIED;
+        return ranges;
     }
 
     /** Returns the users and roles of a state. */

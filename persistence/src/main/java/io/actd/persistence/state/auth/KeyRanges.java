@@ -45,17 +45,24 @@ final class KeyRanges {
         var uncovered = key.toByteArray();
         var end = rangeEnd.isEmpty() ? uncovered : end(key, rangeEnd);
         while (true) {
-            var reached = uncovered;
-            for (var ranges : all) {
-                var interval = ranges.lastNotAfter(uncovered);
-                if (interval == null) continue;
-                if (interval.end == null) return true;
-                if (!reaches(reached, interval.end)) reached = interval.end;
-            }
+            var reached = furthestEnd(all, uncovered);
+            if (reached == null) return true;
             if (reaches(uncovered, reached)) return false;
             if (reaches(reached, end)) return true;
             uncovered = reached;
         }
+    }
+
+    /** Returns the furthest end of the intervals that contain the key: null for no upper bound, and the key if there is no such interval. */
+    static byte @Nullable [] furthestEnd(List<KeyRanges> all, byte[] key) {
+        var reached = key;
+        for (var ranges : all) {
+            var interval = ranges.lastNotAfter(key);
+            if (interval == null) continue;
+            if (interval.end == null) return null;
+            if (!reaches(reached, interval.end)) reached = interval.end;
+        }
+        return reached;
     }
 
     private @Nullable Interval lastNotAfter(byte[] key) {

@@ -45,9 +45,10 @@ public final class RoleCommands {
     /** Spec A-11. */
     public record Delete(AuthRoleDeleteRequest request) implements AuthCommand {
 
+        /** It visits every user. */
         @Override
         public Cost cost(State state) {
-            return Cost.LOOKUP;
+            return Cost.PAGE;
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.RequestLimits;
 import io.actd.persistence.operation.State;
+import io.actd.persistence.state.quota.QuotaTable;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.CompactionRequest;
@@ -25,9 +26,10 @@ public record Compact(CompactionRequest request) implements Command {
         caller.requireRoot();
     }
 
+    /** The history of each prefix that has a quota is counted again. */
     @Override
     public Cost cost(State state) {
-        return Cost.LOOKUP;
+        return QuotaTable.of(state).prefixes().isEmpty() ? Cost.LOOKUP : Cost.PAGE;
     }
 
     @Override

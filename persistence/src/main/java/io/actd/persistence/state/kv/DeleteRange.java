@@ -11,8 +11,6 @@ import io.actd.protocol.api.PutOptions;
 
 /** Deletes the keys of a range at one revision (spec D-1 to D-4). */
 public record DeleteRange(DeleteRangeRequest request) implements Command {
-    /** A command whose deletes visit this many keys takes long to apply. */
-    static final int MANY_KEYS = 4096;
 
     @Override
     public Policy policy() {

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.State;
 import io.actd.persistence.range.DeferredResponse;
 import io.actd.protocol.EtcdError;
@@ -39,7 +40,7 @@ final class TxnWork {
 
     /** Visits a bounded part of the index. */
     boolean isShort() {
-        int left = DeleteRange.MANY_KEYS;
+        int left = Command.MANY_KEYS;
         for (var delete : deletes) left -= DeleteRange.visitedKeys(delete, state, left);
         return left > 0 && DeferredResponse.isSmall(state.store(), compared);
     }

@@ -40,7 +40,7 @@ public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) imple
 
     @Override
     public Cost cost(State state) {
-        return Cost.LOOKUP;
+        return LeaseTable.of(state).hasManyKeys(request.getID()) ? Cost.PAGE : Cost.LOOKUP;
     }
 
     @Override

@@ -1,18 +1,19 @@
 package io.actd.persistence.state.lease;
 
 import com.google.common.collect.Iterables;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.PackedKeyMap;
+import io.actd.persistence.operation.Command;
 import io.actd.persistence.operation.CommandQuota;
 import io.actd.persistence.operation.State;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.lease.Lease;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
  */
 public final class LeaseTable implements LeaseView {
+
+    private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
 
     private final BufferedBackend backend;
     private final ConcurrentMap<Long, LeaseInfo> leases = new ConcurrentHashMap<>();
@@ -101,13 +104,24 @@ public final class LeaseTable implements LeaseView {
 
     @Override
     public Iterable<ByteString> keysOf(long leaseId) {
-        var prefix = attachment(leaseId, ByteString.EMPTY);
         return () -> Stream.iterate(
-                        keysByLease.ceilingKey(prefix),
-                        found -> found != null && Arrays.equals(found, 0, Long.BYTES, prefix, 0, Long.BYTES),
-                        found -> keysByLease.ceilingKey(Arrays.copyOf(found, found.length + 1)))
-                .map(found -> ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES))
+                        ceilingKey(leaseId, ByteString.EMPTY),
+                        Objects::nonNull,
+                        key -> ceilingKey(leaseId, key.concat(ZERO_BYTE)))
                 .iterator();
+    }
+
+    @Override
+    public @Nullable ByteString ceilingKey(long leaseId, ByteString from) {
+        var found = keysByLease.ceilingKey(attachment(leaseId, from));
+        return found == null || Longs.fromByteArray(found) != leaseId
+                ? null
+                : ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES);
+    }
+
+    @Override
+    public boolean hasManyKeys(long leaseId) {
+        return keysByLease.estimateCount(Longs.toByteArray(leaseId), Command.MANY_KEYS) >= Command.MANY_KEYS;
     }
 
     /** An estimate of the heap that leases and their keys take on a leader, in bytes. */

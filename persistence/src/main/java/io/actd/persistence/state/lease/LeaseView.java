@@ -44,4 +44,11 @@ public interface LeaseView {
      * detached during an iteration, which returns every key that stays attached.
      */
     Iterable<ByteString> keysOf(long leaseId);
+
+    /** Returns the smallest attached key that is not less than {@code from}, or null if there is none. */
+    @Nullable
+    ByteString ceilingKey(long leaseId, ByteString from);
+
+    /** Estimates whether the lease has so many keys that revoking it takes long. It is quick for any number of keys. */
+    boolean hasManyKeys(long leaseId);
 }

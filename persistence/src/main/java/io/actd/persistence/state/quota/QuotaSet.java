@@ -7,6 +7,7 @@ import io.actd.persistence.operation.State;
 import io.actd.persistence.state.auth.AuthState;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
+import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaSetResponse;
 import java.util.stream.LongStream;
@@ -37,10 +38,14 @@ public record QuotaSet(QuotaSetRequest request) implements Command {
         caller.requireRoot();
     }
 
-    /** The two limits above bound the table. */
+    /** A new quota of a prefix counts all keys under it. The two limits above bound the table. */
     @Override
     public Cost cost(State state) {
-        return Cost.LOOKUP;
+        return request.hasRoleQuota() || removes(request.getQuota()) ? Cost.LOOKUP : Cost.PAGE;
+    }
+
+    private static boolean removes(Quota quota) {
+        return quota.getMaxKeys() == 0 && quota.getMaxBytes() == 0 && quota.getMaxHistoryBytes() == 0;
     }
 
     @Override
@@ -54,7 +59,7 @@ public record QuotaSet(QuotaSetRequest request) implements Command {
                 "a limit is negative");
         EtcdError.INVALID_QUOTA.throwIf(
                 prefix.size() > MAX_PREFIX_BYTES, "the prefix is longer than " + MAX_PREFIX_BYTES + " bytes");
-        boolean removes = quota.getMaxKeys() == 0 && quota.getMaxBytes() == 0 && quota.getMaxHistoryBytes() == 0;
+        boolean removes = removes(quota);
         EtcdError.TOO_MANY_QUOTAS.throwIf(
                 !removes && table.sizeWith(prefix) > MAX_QUOTAS, "the limit is " + MAX_QUOTAS);
         return () -> {
