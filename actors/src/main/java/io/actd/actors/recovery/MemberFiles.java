@@ -12,9 +12,9 @@ import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalOptions;
+import io.actd.persistence.wal.WalRecovery;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.LogRollbackException;
-import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
@@ -56,12 +56,13 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
             var stores = new StoreDirectories(dependencies.storage().engine(), environment, snapDir);
             var store = stores.openFor(wal.recovered());
             backend = store.backend();
-            var state =
-                    load(config, environment, backend, headers, wal.recovered().lastIndex());
-            long metadata = wal.recovered().snapshot().index();
-            Invariant.check(
-                    metadata <= state.appliedIndex(), "store-reaches-log-start", metadata, state.appliedIndex());
-            if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
+            var state = load(config, environment, backend, headers);
+            boolean forced = restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER;
+            boolean storeIsAhead = state.appliedIndex() > wal.recovered().lastIndex()
+                    && state.members().find(wal.metadata().memberId()) != null;
+            if (!storeIsAhead) StoreDirectories.requireMatch(store, wal.recovered());
+            else if (!forced) throw logEndsBeforeStore(config, wal.recovered(), state);
+            if (forced) {
                 // The new incarnation is written first: after a crash here the old peers are ignored, and the next
                 // start resumes.
                 var alone = Incarnation.forced(
@@ -82,17 +83,19 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreD
     }
 
     private static StateMachine load(
-            MemberConfig config, Environment environment, Backend store, ResponseHeaders headers, long lastIndex) {
+            MemberConfig config, Environment environment, Backend store, ResponseHeaders headers) {
         var options = new StateMachine.Options(
                 config.quotaBytes(),
                 config.minLeaseTtlSeconds(),
                 config.reconfiguration().maxLearners(),
                 ServerVersion.parse(config.serverVersion()));
-        var state =
-                StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
-        if (lastIndex >= state.appliedIndex()) return state;
-        throw new LogRollbackException("the log in " + config.walDir() + " ends at entry " + lastIndex
-                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing");
+        return StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
+    }
+
+    private static LogRollbackException logEndsBeforeStore(MemberConfig config, WalRecovery log, StateMachine state) {
+        return new LogRollbackException("the log in " + config.walDir() + " ends at entry " + log.lastIndex()
+                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing"
+                + " (if no other member has the data, --force-new-cluster continues from the store)");
     }
 
     /** Flushes the applied state, then closes the store and the WAL; blocking I/O. */

@@ -42,7 +42,8 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         } catch (StartupException e) {
             if (supersededMarker(config).isPresent()) return launch(config);
             if (e.getCause() instanceof RejoinException cause) return rejoin(config, cause);
-            if (!e.isLogRollback() || config.bootstrap().forceNew() || !hasPeers(config)) throw e;
+            if (!e.isLogRollback()) throw e;
+            if (config.bootstrap().forceNew() || !hasPeers(config)) throw e.withRestoreAdvice();
             if (!config.bootstrap().replaceLostDisks()) {
                 throw new StartupException(
                         e.getMessage() + "; its peers have the data: move " + config.dataDir()

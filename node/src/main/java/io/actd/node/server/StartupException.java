@@ -26,6 +26,16 @@ public final class StartupException extends Exception {
         return false;
     }
 
+    /** Adds the remedy for a member whose disk has lost data, and that cannot get the data from a peer by itself. */
+    StartupException withRestoreAdvice() {
+        return new StartupException(
+                getMessage() + "; the files are damaged, or were copied while the member was writing. Move the data"
+                        + " directory aside. Then, if other members have the data, start this member with all of them in"
+                        + " --initial-cluster. Otherwise restore a backup with \"actdutl snapshot restore\", or a copy that"
+                        + " was taken while the member was stopped",
+                this);
+    }
+
     /** Returns whether the member cannot start because it was removed for good. */
     boolean isRemoval() {
         return getCause() instanceof MemberRemovedException;

@@ -69,7 +69,7 @@ public final class LevelDbBackend implements Backend {
     private static final long SIZE_CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** The engines' files that hold no records. They take hundreds of kilobytes even in an empty database. */
-    private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?");
+    private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?|LIVE-LOGS");
 
     private record CachedSize(long bytes, long measuredNanos) {}
 
@@ -82,7 +82,8 @@ public final class LevelDbBackend implements Backend {
     private final NativeResourceGuard guard = new NativeResourceGuard();
     private final AtomicReference<@Nullable CachedSize> cachedSize = new AtomicReference<>();
 
-    private volatile List<String> syncedLogs = List.of();
+    /** Guarded by this. */
+    private List<Long> syncedLogs = List.of();
 
     /** Whether records may have been deleted since all tables were last merged. */
     private volatile boolean hasDeletions = true;
@@ -131,7 +132,7 @@ public final class LevelDbBackend implements Backend {
         if (engine == StorageEngine.LEVELDB) options.maxOpenFiles(MAX_MAPPED_FILES);
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
-            if (engine == StorageEngine.LEVELDB) LevelDbLogVerifier.check(new SystemDisk(), directory);
+            LevelDbLogs.prepareReplay(directory, engine);
             var db = opener.open(directory.toFile(), options);
             finishOpening(db, engine, disk, directory);
             return new LevelDbBackend(engine, db, directory.toFile(), clock, disk, closeTimeout);
@@ -154,6 +155,7 @@ public final class LevelDbBackend implements Backend {
         try {
             if (engine == StorageEngine.LEVELDB)
                 LevelDbIndexVerifier.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
+            LevelDbLogs.record(directory, LevelDbLogs.list(directory));
             disk.syncDirectory(directory);
         } catch (IOException e) {
             db.close();
@@ -260,19 +262,20 @@ public final class LevelDbBackend implements Backend {
 
     /**
      * LevelDB does not sync the directory when it creates a log file. If the name were lost, so would be the records in
-     * the file.
+     * the file. They would also be lost if {@link LevelDbLogs} did not know the file.
      */
-    private void syncLogNames() throws IOException {
+    private synchronized void syncLogNames() throws IOException {
         var logs = logs();
         if (syncedLogs.containsAll(logs)) return;
+        LevelDbLogs.record(directory.toPath(), logs);
         disk.syncDirectory(directory.toPath());
         syncedLogs = logs;
     }
 
-    private List<String> logs() throws IOException {
-        var names = directory.list((parent, name) -> name.endsWith(LevelDbLogVerifier.SUFFIX));
-        if (names == null) throw new IOException("cannot list " + directory);
-        return List.of(names);
+    private List<Long> logs() throws IOException {
+        var logs = LevelDbLogs.list(directory.toPath());
+        if (logs.isEmpty()) throw new IOException("no log in " + directory);
+        return logs;
     }
 
     /**
@@ -322,6 +325,7 @@ public final class LevelDbBackend implements Backend {
                 db.compactRange(withPrefix(bucket, from), withPrefix(bucket, to));
                 cachedSize.set(null);
                 if (engine == StorageEngine.LEVELDB && hasDeletions && sizeBytes() <= SMALL_BYTES) mergeAllTables();
+                syncLogNames();
             }
         });
     }

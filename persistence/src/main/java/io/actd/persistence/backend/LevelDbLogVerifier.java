@@ -22,32 +22,38 @@ final class LevelDbLogVerifier {
     static final String SUFFIX = ".log";
     private static final int BLOCK_BYTES = 32 << 10;
     private static final int HEADER_BYTES = 7;
+    private static final int HEAD_BYTES = 256;
     private static final int CRC_MASK = 0xa282ead8;
     private static final int FULL = 1;
     private static final int FIRST = 2;
     private static final int LAST = 4;
 
     private final Path path;
+    private final RecordConsumer records;
+    private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final CRC32C crc = new CRC32C();
     private @Nullable Long firstInvalidOffset;
 
-    private LevelDbLogVerifier(Path path) {
+    /** Receives the first bytes of each complete record, in little-endian order. */
+    @FunctionalInterface
+    interface RecordConsumer {
+        void accept(ByteBuffer head) throws IOException;
+    }
+
+    private LevelDbLogVerifier(Path path, RecordConsumer records) {
         this.path = path;
+        this.records = records;
     }
 
     /**
-     * Verifies all logs in a directory.
+     * Verifies a log, or a manifest, which has the same format. Passes on the records before a torn one.
      *
-     * @throws IOException if a log cannot be read or is corrupt; the message has the file and the offset
+     * @throws IOException if the file cannot be read or is corrupt; the message has the file and the offset
      */
-    static void check(Disk disk, Path directory) throws IOException {
-        for (var name : disk.list(directory)) {
-            if (!name.endsWith(SUFFIX)) continue;
-            var path = directory.resolve(name);
-            try (var file = disk.openReadOnly(path)) {
-                new LevelDbLogVerifier(path).check(file);
-            }
+    static void read(Disk disk, Path path, RecordConsumer records) throws IOException {
+        try (var file = disk.openReadOnly(path)) {
+            new LevelDbLogVerifier(path, records).check(file);
         }
     }
 
@@ -89,9 +95,17 @@ final class LevelDbLogVerifier {
                 throw corruption(path + " is corrupt at byte " + firstInvalidOffset
                         + ": another batch starts after it at byte " + (start + at) + ", so it is not a torn write");
             }
+            if (firstInvalidOffset == null) onFragment(at);
             // After an invalid record, the next one may start at any byte.
             at += valid ? HEADER_BYTES + payloadBytes(at) : 1;
         }
+    }
+
+    private void onFragment(int at) throws IOException {
+        if (startsBatch(at)) head.clear();
+        head.put(block.array(), at + HEADER_BYTES, Math.min(head.remaining(), payloadBytes(at)));
+        int type = block.get(at + 6);
+        if (type == FULL || type == LAST) records.accept(head.flip());
     }
 
     private boolean isValidRecord(int at, int length) {

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  *     {@link #scan} also see {@link #stage staged} revisions.
  * <li>Revisions that a crash left above the watermark are deleted before the first write, so a later watermark cannot
  *     expose them.
- * <li>Opening fails with a corruption error if the revision at the watermark is missing, unless a write deleted it.
+ * <li>Opening fails with a corruption error if the revision at the watermark is missing, unless a write deleted it. It
+ *     also fails if a compaction that the main database does not know has deleted revisions. A crash causes neither,
+ *     but a copy that is taken during writes can.
  * </ol>
  *
  * <p>Callers must ensure the following, which this class does not check:
@@ -52,6 +54,13 @@ public final class SplitBackend implements Backend {
 
     private static final byte[] FIRST = {};
     private static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
+
+    /**
+     * The key of the last accepted compaction in bucket {@code meta}. The revisions database gets a copy of that record
+     * with its deletions, in bucket {@code cluster}: that sorts before the revisions, so new tables do not overlap it.
+     */
+    private static final byte[] COMPACTION = RecordCodec.utf8("scheduledCompactRev");
+
     private static final int DELETIONS_PER_WRITE = 10_000;
 
     /**
@@ -177,6 +186,10 @@ public final class SplitBackend implements Backend {
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
                 throw corruption(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
+            if (Arrays.compareUnsigned(blobs.get(Bucket.CLUSTER, COMPACTION), main.get(Bucket.META, COMPACTION)) > 0) {
+                throw corruption(
+                        directory, "its revisions are from after a compaction, and its other records from before");
+            }
             return store;
         } catch (RuntimeException e) {
             if (revisions != null) revisions.close();
@@ -248,6 +261,8 @@ public final class SplitBackend implements Backend {
         if (deletesNewest(revisionsPart))
             main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
 
+        if (revisionsPart.mutations().stream().anyMatch(record -> record.value() == null)) addCompaction(revisionsPart);
+
         // The pointers of this batch become visible only together with its version.
         if (version != null) revisions.setEnabled(allowsBlobs(version));
         boolean syncsEarlier = sync && unsynced;
@@ -265,6 +280,12 @@ public final class SplitBackend implements Backend {
         revisions.write(records, true);
         readable = new Watermark(records.mutations().getLast().key(), true);
         return true;
+    }
+
+    private void addCompaction(WriteBatch deletions) {
+        var compaction = main.get(Bucket.META, COMPACTION);
+        if (compaction != null && !Arrays.equals(compaction, revisions.get(Bucket.CLUSTER, COMPACTION)))
+            deletions.put(Bucket.CLUSTER, COMPACTION, compaction);
     }
 
     private boolean deletesNewest(WriteBatch batch) {

@@ -5,6 +5,7 @@ import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.state.ConsistentIndex;
 import io.actd.persistence.wal.WalRecovery;
+import io.actd.raft.LogRollbackException;
 import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -95,6 +96,15 @@ public final class StoreDirectories {
             if (store != null) store.backend().close();
             throw failed("create a store in", parent, e);
         }
+    }
+
+    /** Throws {@link LogRollbackException} unless the WAL can continue from the last entry applied to the store. */
+    public static void requireMatch(OpenStore store, WalRecovery wal) {
+        if (matchesWal(store, wal)) return;
+        var applied = ConsistentIndex.read(store.backend());
+        throw new LogRollbackException("the store " + store.name() + " ends at entry " + applied.index() + " of term "
+                + applied.term() + ", which is not in the log from entry "
+                + wal.snapshot().index() + " to " + wal.lastIndex());
     }
 
     /** Returns whether the WAL can continue from the last entry applied to the store. */

@@ -114,7 +114,8 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Opens and reads an existing WAL. A torn tail is truncated after the segment has been backed up (spec FM-34).
+     * Opens and reads an existing WAL. A torn tail is truncated after the segment has been backed up (spec FM-34). If an
+     * earlier copy of the WAL was restored over the directory, the segments that were created after the copy are set aside.
      *
      * @throws CorruptWalException for any other corruption; nothing is modified in that case
      * @throws WalWriteException if it cannot be read, or is open elsewhere

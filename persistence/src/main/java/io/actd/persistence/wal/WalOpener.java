@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class WalOpener {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
     private static final int COPY_BYTES = 1 << 20;
+    private static final String BROKEN = ".broken";
 
     /**
      * A WAL that was read to its end.
@@ -27,7 +28,7 @@ final class WalOpener {
      */
     record Opened(WalRecovery recovery, List<Segment> segments, long endBytes, int crc) {}
 
-    private record ScanResult(long endBytes, ReadResult.@Nullable Torn torn, boolean zeroFilled) {}
+    private record ScanResult(Segment segment, long endBytes, ReadResult.@Nullable Torn torn, boolean zeroFilled) {}
 
     private final Disk disk;
     private final Path directory;
@@ -70,7 +71,7 @@ final class WalOpener {
         var segments = new ArrayList<Segment>();
         try {
             openAll(segments, false);
-            var scanResult = scan(segments);
+            var scanResult = scan(segments, WalOptions.DEFAULTS);
             return replay.finish(scanResult.endBytes());
         } finally {
             closeAll(segments);
@@ -83,9 +84,10 @@ final class WalOpener {
         boolean opened = false;
         try {
             openAll(segments, true);
-            var scanResult = scan(segments);
+            var scanResult = scan(segments, options);
             var recovery = replay.finish(scanResult.endBytes());
-            var tail = segments.getLast();
+            var tail = scanResult.segment();
+            while (!segments.getLast().equals(tail)) setAside(segments.removeLast());
             if (scanResult.torn() != null) repair(tail, scanResult.torn(), failpoints);
             prepareTail(tail, scanResult, options);
             rewrite(tail, scanResult.endBytes());
@@ -99,25 +101,60 @@ final class WalOpener {
     }
 
     private void openAll(List<Segment> into, boolean forWriting) throws IOException {
-        SegmentName before = null;
         for (var name : segmentNames(disk, directory)) {
             var path = directory.resolve(name.toString());
-            if (before != null && name.sequence() != before.sequence() + 1) {
-                throw new CorruptWalException(path, 0, "the segment before it is missing, the last one is " + before);
-            }
             var file = forWriting ? disk.open(path) : disk.openReadOnly(path);
             into.add(new Segment(name, path, file));
             if (forWriting && !file.tryLock()) throw new IOException(path + " is locked by another process");
-            before = name;
         }
         if (into.isEmpty()) throw new IOException("no log in " + directory);
     }
 
-    private ScanResult scan(List<Segment> segments) throws IOException {
+    /**
+     * Reads up to the last segment, or up to the last one of a copy that was restored over the directory. Such a copy
+     * leaves later segments beside its own, which do not continue it.
+     */
+    private ScanResult scan(List<Segment> segments, WalOptions options) throws IOException {
         for (int i = 0; i < segments.size() - 1; i++) {
-            scan(segments.get(i), i == 0, false);
+            var result = scan(segments.get(i), i == 0, false);
+            var name = result.segment().name();
+            var next = segments.get(i + 1);
+            if (isUnfinished(result, options) && !continuesChecksum(next)) return result;
+            if (next.name().sequence() != name.sequence() + 1) {
+                throw new CorruptWalException(
+                        next.path(), 0, "the segment before it is missing, the last one is " + name);
+            }
         }
         return scan(segments.getLast(), segments.size() == 1, true);
+    }
+
+    /**
+     * Returns whether a segment still has its preallocated size and unused space. No crash leaves a successor beside such
+     * a segment, because it is durably truncated to its last record first (spec FM-25).
+     */
+    private static boolean isUnfinished(ScanResult result, WalOptions options) throws IOException {
+        long size = result.segment().file().size();
+        return (size == options.firstSegmentBytes() || size == options.segmentBytes())
+                && result.endBytes() < size
+                && result.zeroFilled();
+    }
+
+    private boolean continuesChecksum(Segment next) throws IOException {
+        try {
+            return new SegmentReader(next, crc, false, false).next() instanceof ReadResult.Valid;
+        } catch (CorruptWalException otherChecksum) {
+            return false;
+        }
+    }
+
+    private void setAside(Segment segment) throws IOException {
+        var aside = directory.resolve(segment.name() + BROKEN);
+        LOG.warn(
+                "the WAL was rolled back to an earlier copy; renaming a later segment to {}, which may be deleted",
+                aside);
+        segment.file().close();
+        disk.delete(aside);
+        disk.rename(segment.path(), aside);
     }
 
     private ScanResult scan(Segment segment, boolean first, boolean last) throws IOException {
@@ -128,11 +165,11 @@ final class WalOpener {
                 case ReadResult.Valid record -> replay.accept(record);
                 case ReadResult.End(long offset) -> {
                     checkHeader(segment.path(), offset);
-                    return new ScanResult(offset, null, !last || reader.isZeroFrom(offset));
+                    return new ScanResult(segment, offset, null, reader.isZeroFrom(offset));
                 }
                 case ReadResult.Torn torn -> {
                     checkHeader(segment.path(), torn.offset());
-                    return new ScanResult(torn.offset(), torn, false);
+                    return new ScanResult(segment, torn.offset(), torn, false);
                 }
             }
         }
@@ -149,7 +186,7 @@ final class WalOpener {
 
     /** Spec FM-34. */
     private void repair(Segment tail, ReadResult.Torn torn, Failpoints failpoints) throws IOException {
-        var copy = directory.resolve(tail.name() + ".broken");
+        var copy = directory.resolve(tail.name() + BROKEN);
         LOG.warn(
                 "truncating torn WAL segment {} at byte {} ({}); backup is in {}",
                 tail.path(),

@@ -117,6 +117,63 @@ final class LevelDbBackendTest {
         assertTrue(failures >= 4, failures + " failures");
     }
 
+    /** The later log continues the copy's log without a gap, as it would after a crash (kubernetes#65580). */
+    @Test
+    void copyRestoredOverLaterLog_hasOnlyItsOwnRecords() throws IOException {
+        try (var backend = open()) {
+            put(backend, Bucket.KEY, "a", "1");
+            fillMemtable(backend);
+            copyFiles("db", "copy", "");
+            put(backend, Bucket.KEY, "b", "2");
+        }
+        copyFiles("copy", "db", "");
+        try (var backend = open()) {
+            assertArrayEquals(bytes("1"), backend.get(Bucket.KEY, bytes("a")));
+            assertNull(backend.get(Bucket.KEY, bytes("b")));
+        }
+    }
+
+    /** actd 0.2.0 does not write {@code LIVE-LOGS}. After its crash, both logs may hold synced writes. */
+    @Test
+    void twoConsecutiveLogsOfPreviousRelease_areBothReplayed() throws IOException {
+        try (var backend = open()) {
+            put(backend, Bucket.KEY, "a", "1");
+            fillMemtable(backend);
+            copyFiles("db", "copy", "");
+            put(backend, Bucket.KEY, "b", "2");
+        }
+        copyFiles("copy", "db", "");
+        Files.delete(directory.resolve("db/LIVE-LOGS"));
+        try (var backend = open()) {
+            assertArrayEquals(bytes("2"), backend.get(Bucket.KEY, bytes("b")));
+        }
+    }
+
+    /** The manifest was copied before a log became a table, and the other files afterwards. */
+    @Test
+    void copyThatLacksALog_isRejected() throws IOException {
+        try (var backend = open()) {
+            put(backend, Bucket.KEY, "a", "1");
+            copyFiles("db", "copy", "MANIFEST");
+            reclaim(backend);
+            put(backend, Bucket.KEY, "b", "2");
+        }
+        copyFiles("copy", "db", "");
+        var failure = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(Throwables.getRootCause(failure) instanceof LogRollbackException, failure::toString);
+    }
+
+    /** Makes the next write begin a new log. */
+    private static void fillMemtable(Backend backend) {
+        for (int i = 0; i < 2; i++) put(backend, Bucket.KEY, "large" + i, "v".repeat(3 << 20));
+    }
+
+    private void copyFiles(String from, String to, String prefix) throws IOException {
+        var target = Files.createDirectories(directory.resolve(to));
+        for (var file : directory.resolve(from).toFile().listFiles((parent, name) -> name.startsWith(prefix)))
+            Files.write(target.resolve(file.getName()), Files.readAllBytes(file.toPath()));
+    }
+
     @Test
     void differentEngine_isRejected() {
         open().close();
@@ -309,7 +366,7 @@ final class LevelDbBackendTest {
         disk.createDirectories(db);
         try (var backend = open(db, disk, Duration.ofSeconds(30))) {
             put(backend, Bucket.KEY, "a", "1");
-            reclaim(backend); // begins a new log
+            fillMemtable(backend);
             for (int i = 0; i < 20; i++) disk.open(db.resolve("witness" + i)).close();
             put(backend, Bucket.KEY, "b", "1");
         }

@@ -13,11 +13,13 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.ServerVersion;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -83,6 +85,25 @@ final class SplitBackendTest {
         });
         assertThrows(FailpointSchedule.FailpointException.class, () -> store.write(batch, true));
         failpoints.disarm(BETWEEN);
+    }
+
+    @Test
+    void mainDatabaseCopiedBeforeACompaction_isRejected() throws IOException {
+        var copy = new HashMap<Path, byte[]>();
+        try (var store = open()) {
+            store.write(puts(1, 2), true);
+            for (var file : directory.toFile().listFiles(File::isFile))
+                copy.put(file.toPath(), Files.readAllBytes(file.toPath()));
+            var accepted = new WriteBatch();
+            accepted.put(Bucket.META, RecordCodec.utf8("scheduledCompactRev"), new byte[] {2});
+            store.write(accepted, true);
+            var deletion = new WriteBatch();
+            deletion.delete(Bucket.KEY, new byte[] {1});
+            store.write(deletion, true);
+        }
+        for (var file : copy.entrySet()) Files.write(file.getKey(), file.getValue());
+        var failure = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(failure.getMessage().contains("after a compaction"), failure::toString);
     }
 
     @Test

@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log returns the records that were appended, and deletes segments that are no longer needed. */
 class WalTest {
@@ -39,6 +41,28 @@ class WalTest {
         assertEquals(
                 new WalRecovery(METADATA, HardState.ZERO, SnapshotMetadata.NONE, List.of()), fixture.reopened(SMALL));
         assertThrows(IllegalStateException.class, () -> fixture.create(SMALL));
+    }
+
+    /** kubernetes#65580. With two segments retained, the successor of the copy's segment has been deleted. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void copyRestoredOverLaterSegments_endsWhereTheCopyEnds(int maxWals) throws IOException {
+        byte[] copy;
+        try (var wal = fixture.create(SMALL.withMaxWals(maxWals))) {
+            wal.append(batch(new HardState(1, 0, 1), entry(1, 1, "copied")));
+            copy = fixture.content(fixture.segment(0, 0));
+            for (long i = 2; i < 9; i++) wal.append(batch(new HardState(1, 0, i), entry(1, i, 5000)));
+            wal.append(snapshot(8, 1));
+        }
+        fixture.truncate(fixture.segment(0, 0), 0);
+        fixture.overwrite(fixture.segment(0, 0), 0, copy);
+
+        try (var wal = fixture.open(SMALL)) {
+            assertEquals(1, wal.recovered().lastIndex());
+            for (long i = 2; i < 5; i++) wal.append(batch(new HardState(2, 0, i), entry(2, i, 9000)));
+        }
+        var log = fixture.reopened(SMALL);
+        assertEquals(List.of(4L, 1L, 2L), List.of(log.lastIndex(), log.termAt(1), log.termAt(2)));
     }
 
     @Test

@@ -1,0 +1,146 @@
+package io.actd.persistence.backend;
+
+import com.google.protobuf.CodedInputStream;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.SystemDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which logs of a database may be replayed. LevelDB and RocksDB replay every log that is not older than the
+ * manifest, and notice neither a missing log nor one that does not belong there. A copy of the directory can cause both:
+ *
+ * <ul>
+ *   <li>A copy that is restored over the directory leaves later logs beside its own. It also overwrites the file
+ *       {@value #RANGE_FILE}, which has the numbers of the oldest and the newest log. Logs that it excludes are deleted.
+ *   <li>A copy that is taken during writes can lack a log or the end of one. The sequence numbers of the batches then
+ *       have a gap, and the database is reported as corrupt.
+ * </ul>
+ *
+ * <p>Formats: {@code db/version_edit.cc} and {@code db/write_batch.cc} of both libraries.
+ */
+final class LevelDbLogs {
+    private static final Logger log = LoggerFactory.getLogger(LevelDbLogs.class);
+    private static final String RANGE_FILE = "LIVE-LOGS";
+    private static final int RANGE_BYTES = 2 * Long.BYTES;
+    private static final Pattern LOG_NAME = Pattern.compile("\\d{1,18}\\.log");
+    private static final Pattern CURRENT = Pattern.compile("MANIFEST-\\d+\n");
+
+    /** The storage engines bypass the member's {@link Disk}, so their files are always on the real one. */
+    private static final Disk DISK = new SystemDisk();
+
+    private final Path directory;
+
+    /** The manifest's log number: the tables have all records of older logs. */
+    private long firstLog;
+
+    /** The sequence number of the last record in the tables, or in the logs that have been verified. */
+    private long lastSequence;
+
+    private LevelDbLogs(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Returns the numbers of the logs in a directory, in ascending order. */
+    static List<Long> list(Path directory) throws IOException {
+        return DISK.list(directory).stream()
+                .filter(LOG_NAME.asMatchPredicate())
+                .map(name -> Long.valueOf(name.substring(0, name.indexOf('.'))))
+                .sorted()
+                .toList();
+    }
+
+    /** Durably records the logs of an open database. A write to a new log is durable only after this. */
+    static void record(Path directory, List<Long> logs) throws IOException {
+        var range = ByteBuffer.allocate(RANGE_BYTES).putLong(logs.getFirst()).putLong(logs.getLast());
+        try (var file = DISK.open(directory.resolve(RANGE_FILE))) {
+            file.write(new ByteBuffer[] {range.flip()}, 0); // within one sector, so it is atomic
+            file.sync();
+        }
+    }
+
+    /**
+     * Deletes the logs that do not belong to a closed database, and verifies the others.
+     *
+     * @throws IOException if the database is corrupt, is open in another process, or cannot be read
+     */
+    static void prepareReplay(Path directory, StorageEngine engine) throws IOException {
+        if (StorageEngine.of(directory.toFile()).isEmpty()) return;
+        try (var lock = DISK.open(directory.resolve("LOCK"))) {
+            if (!lock.tryLock()) throw new IOException(directory + " is locked by another process");
+            var logs = new LevelDbLogs(directory);
+            logs.readManifest();
+            logs.verify(logs.deleteForeignLogs(), engine);
+        }
+    }
+
+    private void readManifest() throws IOException {
+        var current = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
+        if (!CURRENT.matcher(current).matches() || !DISK.exists(directory.resolve(current.strip())))
+            throw LevelDbLogVerifier.corruption(directory + " is corrupt: its manifest is missing");
+        LevelDbLogVerifier.read(DISK, directory.resolve(current.strip()), this::readEdit);
+    }
+
+    /** Reads the fields of a manifest record that come before its lists of tables. */
+    private void readEdit(ByteBuffer record) throws IOException {
+        var in = CodedInputStream.newInstance(record);
+        while (!in.isAtEnd()) {
+            switch (in.readUInt32()) {
+                case 2 -> firstLog = Math.max(firstLog, in.readUInt64());
+                case 4 -> lastSequence = Math.max(lastSequence, in.readUInt64());
+                case 1, 8193 -> in.readBytes(); // the names of the comparator and of the database
+                case 3, 9, 10, 203 -> in.readUInt64(); // the numbers of other files and of column families
+                default -> {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Returns the logs that remain to be replayed. The first one always belongs to the manifest. */
+    private List<Long> deleteForeignLogs() throws IOException {
+        var logs = list(directory).stream().filter(number -> number >= firstLog).toList();
+        var file = directory.resolve(RANGE_FILE);
+        if (logs.size() < 2 || !DISK.exists(file) || Files.size(file) != RANGE_BYTES) return logs;
+        var range = ByteBuffer.wrap(Files.readAllBytes(file));
+        long oldest = range.getLong();
+        long newest = range.getLong();
+        // actd 0.2.0 does not write the file. If it has run since, the range is too old. If it has written the copy,
+        // the range is too new, and describes the foreign logs.
+        if (newest < logs.getFirst()) return logs;
+        long last = oldest > logs.getFirst() ? logs.getFirst() : newest;
+        for (long number : logs) {
+            if (number <= last) continue;
+            log.warn("deleting {}, which was written after the other files of its database", path(number));
+            DISK.delete(path(number));
+        }
+        DISK.syncDirectory(directory);
+        return logs.stream().filter(number -> number <= last).toList();
+    }
+
+    private void verify(List<Long> logs, StorageEngine engine) throws IOException {
+        // LevelDB's manifest also counts records that are only in a log, but it always names a log that existed.
+        boolean lacksFirst = engine == StorageEngine.LEVELDB && firstLog > 0 && !logs.contains(firstLog);
+        for (long number : logs) {
+            LevelDbLogVerifier.read(DISK, path(number), batch -> {
+                long sequence = batch.getLong();
+                if (lacksFirst || sequence > lastSequence + 1)
+                    throw LevelDbLogVerifier.corruption(
+                            directory + " is corrupt: the records before " + path(number) + " are missing");
+                lastSequence = sequence + batch.getInt() - 1;
+            });
+        }
+    }
+
+    private Path path(long number) {
+        return directory.resolve(String.format(Locale.ROOT, "%06d.log", number));
+    }
+}
