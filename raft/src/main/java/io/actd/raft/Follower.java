@@ -118,8 +118,26 @@ final class Follower implements Role {
         }
     }
 
+    /**
+     * Terms never decrease along a log, so up to the commit index the leader cannot have an entry of a later term than
+     * the last committed one (§5.4). It can if a majority was rolled back to older copies of their disks than this member.
+     */
+    private void checkNoConflictWithCommitted(EntryId ofLeader) {
+        long committed = state.commitIndex();
+        if (ofLeader.index() > committed || !state.log().hasTermAt(committed)) {
+            return;
+        }
+        long committedTerm = state.log().termAt(committed); // 0 in a store from etcd 3.4, which records no term
+        if (committedTerm > 0 && ofLeader.term() > committedTerm) {
+            throw new LogRollbackException("the other members were rolled back to an earlier state: the leader has"
+                    + " replaced entry " + ofLeader.index() + ", which this member has committed");
+        }
+    }
+
     /** AppendEntries RPC, receiver implementation (Figure 2). */
     private void append(AppendEntries received) {
+        checkNoConflictWithCommitted(received.previous());
+        received.entries().forEach(entry -> checkNoConflictWithCommitted(entry.id()));
         AppendEntries request = skipCommitted(received);
         EntryId previous = request.previous();
         if (previous.index() < state.commitIndex()) {
@@ -205,6 +223,7 @@ final class Follower implements Role {
     /** InstallSnapshot RPC (§7). */
     private void install(Message.InstallSnapshot request) {
         SnapshotMetadata snapshot = request.snapshot();
+        checkNoConflictWithCommitted(snapshot.id());
         if (snapshot.index() > state.commitIndex() && !state.log().matches(snapshot.id())) {
             state.install(snapshot, request.from()); // acknowledged once it is installed
             return;

@@ -172,10 +172,19 @@ class ReplicationTest {
     void logShorterThanAcknowledged_throwsLogRollback() {
         var node = follower(3, 1, 1);
         node.receive(node.append(id(1, 2), 2));
-        node.receive(node.append(id(1, 1), 2, 3)); // ends before the commit index, so the commit index is acknowledged
+        node.receive(node.append(id(1, 1), 2, 1)); // ends before the commit index, so the commit index is acknowledged
         assertEquals(2, node.lastSent(AppendEntriesResponse.class).matchIndex());
         var lost = assertThrows(LogRollbackException.class, () -> node.receive(node.heartbeat(7)));
         assertTrue(String.valueOf(lost.getMessage()).endsWith("acknowledged entry 7"), lost::getMessage);
+    }
+
+    // The members that elected this leader were rolled back to copies from before entry 2.
+    @Test
+    void leaderReplacesCommittedEntry_throwsLogRollback() {
+        var node = follower(3, 1, 1, 1);
+        node.receive(node.append(id(1, 3), 3));
+        var lost = assertThrows(LogRollbackException.class, () -> node.receive(node.append(id(1, 1), 1, 3)));
+        assertTrue(String.valueOf(lost.getMessage()).contains("replaced entry 2"), lost::getMessage);
     }
 
     // Otherwise the leader, which resumes from the last durable entry, would resend these entries forever.
