@@ -1,8 +1,12 @@
 package io.actd.cli.actdutl;
 
 import io.actd.cli.common.LocalCommand;
+import io.actd.cli.common.Table;
+import io.actd.persistence.state.cluster.MemberIds;
+import io.actd.protocol.api.Member;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,7 +18,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Converts the data directory of an etcd member to a new one for actd. The source is not modified.",
             "",
-            "The member and cluster IDs are preserved. To migrate a cluster, import every member, then start them all."
+            "It first prints the members of the cluster. The member and cluster IDs are preserved. To migrate a cluster, import every member, then start them all."
                     + " etcd may keep running if there are no writes."
         },
         footer = {
@@ -43,7 +47,19 @@ final class ImportCommand extends LocalCommand {
     protected void run() throws IOException {
         var etcd = Objects.requireNonNull(from);
         var target = dataDir == null ? etcd.resolveSibling(etcd.getFileName() + ".actd") : dataDir;
-        long index = new Importer(etcd, walDir).writeTo(target);
+        long index = new Importer(etcd, walDir).writeTo(target, this::printMembers);
         printError("imported " + etcd + " to " + target + ", applied up to entry " + index);
+    }
+
+    private void printMembers(List<Member> members) {
+        var table = new Table("id", "name", "peer addrs", "is learner");
+        for (var member : members) {
+            table.row(
+                    MemberIds.hex(member.getID()),
+                    member.getName(),
+                    String.join(",", member.getPeerURLsList()),
+                    String.valueOf(member.getIsLearner()));
+        }
+        print(table.toPlainString());
     }
 }

@@ -2,6 +2,7 @@ package io.actd.cli.actdutl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.EmptyBackend;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.state.cluster.ConfChanges;

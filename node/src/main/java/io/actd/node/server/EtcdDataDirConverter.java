@@ -8,9 +8,11 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.restore.EtcdStore;
 import io.actd.persistence.restore.StoreBuilder;
 import io.actd.persistence.restore.WalTail;
 import io.actd.persistence.snapshot.BoltSnapshot;
+import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
@@ -84,10 +86,15 @@ final class EtcdDataDirConverter {
                 .orElseThrow());
         try (var lock = disk.open(segment)) {
             if (!lock.tryLock()) throw new IOException(segment + " is locked by another process");
+            var derived = derive(wal);
+            var members = derived.members().stream()
+                    .map(each -> MemberIds.hex(each.getID()) + "=" + String.join(",", each.getPeerURLsList()))
+                    .toList();
             log.atInfo()
                     .addKeyValue("data-dir", config.dataDir())
+                    .addKeyValue("members", members)
                     .log("converting a data directory restored by etcdutl");
-            build(wal);
+            build(wal, derived);
             environment.failpoints().hit("convert-before-original-renamed");
             if (Platform.IS_WINDOWS) lock.close(); // there the rename fails while any process has the file open
             keepOriginal(member);
@@ -99,10 +106,16 @@ final class EtcdDataDirConverter {
     private static boolean isUnusedRestore(WalRecovery wal) {
         return wal.hardState().currentTerm() == 1
                 && wal.entries().isEmpty()
-                && !wal.snapshot().membership().voters().isEmpty();
+                && wal.snapshot().index() > 0;
     }
 
-    private void build(WalRecovery wal) throws IOException {
+    private EtcdStore derive(WalRecovery wal) throws IOException {
+        try (var etcd = BoltFile.open(member.resolve("snap/db"))) {
+            return EtcdStore.read(disk, etcd, member.resolve("snap"), wal);
+        }
+    }
+
+    private void build(WalRecovery wal, EtcdStore derived) throws IOException {
         var part = sibling(member, INCOMPLETE);
         var newWal = walDir.startsWith(member) ? part.resolve(member.relativize(walDir)) : sibling(walDir, COMPLETE);
         disk.delete(sibling(member, COMPLETE));
@@ -120,8 +133,7 @@ final class EtcdDataDirConverter {
                         data.putBytes(key).putBytes(value);
                 });
             }
-            var applied = store.finish();
-            if (!applied.equals(wal.snapshot())) throw new IOException("its store does not match its WAL");
+            var applied = derived.finish(store);
             var incarnation = new Incarnation(data.hash().asLong(), System.currentTimeMillis(), Map.of());
             WalTail.after(applied.index(), wal).writeTo(environment, newWal, applied, incarnation);
         }

@@ -18,6 +18,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.OldEtcd;
 import io.actd.testkit.Ports;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
@@ -116,6 +117,13 @@ class EtcdDataDirConverterTest {
         assertEquals(SNAPSHOT_REVISION + 1001, startAndPut(flags));
         assertEquals(SNAPSHOT_REVISION + 1002, startAndPut(flags));
         assertArrayEquals(original, Files.readAllBytes(dir.resolve("m1/member.etcd/snap/db")));
+    }
+
+    /** etcd#20967: the store still lists the member that saved the snapshot, which has three puts. */
+    @Test
+    void directoryRestoredByEtcdctl34_servesAlone() throws Exception {
+        OldEtcd.unpack("3.4-restored-unused", dir.resolve("m4"));
+        assertEquals(5, startAndPut(member("m4")));
     }
 
     @Test

@@ -5,8 +5,6 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -83,7 +81,7 @@ final class LevelDbLogs {
     }
 
     private void readManifest() throws IOException {
-        var current = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
+        var current = RecordCodec.text(DISK.readAll(directory.resolve("CURRENT")));
         if (!CURRENT.matcher(current).matches() || !DISK.exists(directory.resolve(current.strip())))
             throw LevelDbLogVerifier.corruption(directory + " is corrupt: its manifest is missing");
         LevelDbLogVerifier.read(DISK, directory.resolve(current.strip()), this::readEdit);
@@ -109,8 +107,9 @@ final class LevelDbLogs {
     private List<Long> deleteForeignLogs() throws IOException {
         var logs = list(directory).stream().filter(number -> number >= firstLog).toList();
         var file = directory.resolve(RANGE_FILE);
-        if (logs.size() < 2 || !DISK.exists(file) || Files.size(file) != RANGE_BYTES) return logs;
-        var range = ByteBuffer.wrap(Files.readAllBytes(file));
+        if (logs.size() < 2 || !DISK.exists(file)) return logs;
+        var range = ByteBuffer.wrap(DISK.readAll(file));
+        if (range.remaining() != RANGE_BYTES) return logs;
         long oldest = range.getLong();
         long newest = range.getLong();
         // actd 0.2.0 does not write the file. If it has run since, the range is too old. If it has written the copy,

@@ -22,6 +22,15 @@ public interface Disk {
     /** Opens an existing file for reading. */
     DiskFile openReadOnly(Path file) throws IOException;
 
+    /** Returns the content of an existing file, which must be smaller than 2 GiB. */
+    default byte[] readAll(Path path) throws IOException {
+        try (var file = openReadOnly(path)) {
+            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {}
+            return bytes.array();
+        }
+    }
+
     /** Renames atomically within one file system. Durable only after {@link #syncDirectory} of the parent. */
     void rename(Path from, Path to) throws IOException;
 

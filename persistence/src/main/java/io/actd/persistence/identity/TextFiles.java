@@ -13,10 +13,8 @@ final class TextFiles {
     private TextFiles() {}
 
     static String read(Disk disk, Path path) {
-        try (var file = disk.openReadOnly(path)) {
-            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {}
-            return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
+        try {
+            return new String(disk.readAll(path), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + path, e);
         }

@@ -6,6 +6,7 @@ import io.actd.persistence.operation.Permissions;
 import io.actd.persistence.operation.State;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.DowngradeInfo;
+import io.actd.protocol.api.Member;
 import io.actd.protocol.membership.ClusterMemberAttrSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.protocol.membership.DowngradeInfoSetRequest;
@@ -20,12 +21,17 @@ public final class ClusterCommands {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
+            var member = updatedMember(ClusterTable.of(state));
+            return change(state, cluster -> cluster.put(member));
+        }
+
+        Member updatedMember(ClusterTable cluster) {
             var attributes = request.getMemberAttributes();
-            var member = ClusterTable.of(state).require(request.getMemberID()).toBuilder()
+            return cluster.require(request.getMemberID()).toBuilder()
                     .setName(attributes.getName())
                     .clearClientURLs()
-                    .addAllClientURLs(attributes.getClientUrlsList());
-            return change(state, cluster -> cluster.put(member.build()));
+                    .addAllClientURLs(attributes.getClientUrlsList())
+                    .build();
         }
     }
 

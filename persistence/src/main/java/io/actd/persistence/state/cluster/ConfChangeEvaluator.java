@@ -39,6 +39,12 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         });
     }
 
+    /** Like {@link #evaluate}, for a change in etcd's log. The effect modifies only the members. */
+    Runnable evaluateManual(ConfChange change) {
+        EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(change.getNodeId()));
+        return manual(change.getType(), change.getNodeId(), context(change));
+    }
+
     /** @param managed null for a manual change, which ends a move if it has changed the voters */
     private void record(@Nullable ManagedChange managed, long removedId, boolean votersChanged) {
         if (managed == null) {

@@ -115,6 +115,11 @@ final class MemberJson {
         return attributes(parse(text)).build();
     }
 
+    /** Parses only the peer URLs (spec FM-44). */
+    static List<String> peerUrls(String text) {
+        return strings(parse(text).path("peerURLs"));
+    }
+
     static byte[] confState(Membership membership) {
         var json = JSON.createObjectNode();
         for (long id : membership.voters()) json.withArrayProperty("voters").add(unsigned(id));

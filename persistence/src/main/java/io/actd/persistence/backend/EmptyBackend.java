@@ -1,15 +1,11 @@
-package io.actd.cli.actdutl;
+package io.actd.persistence.backend;
 
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.MapCursor;
-import io.actd.persistence.backend.WriteBatch;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /** An empty, read-only backend for a write buffer that is never flushed. */
-final class EmptyBackend implements Backend, Backend.View {
+public final class EmptyBackend implements Backend, Backend.View {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         return null;
