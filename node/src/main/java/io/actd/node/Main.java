@@ -84,6 +84,7 @@ public final class Main {
                     .log(e.getMessage());
             Logging.printExitReason(err, Level.ERROR, e.getMessage() + ": " + e.variable());
         } catch (StartupException e) {
+            if (e.isStop()) return RUNNING; // the signal's handler exits the process
             log().atError()
                     .addMarker(LogLevels.FATAL)
                     .addKeyValue("error", e.getMessage())

@@ -72,6 +72,11 @@ public final class EventRecorder {
         caughtUp = true;
     }
 
+    /** Returns whether {@link #onCaughtUp} was called. */
+    public boolean isCaughtUp() {
+        return caughtUp;
+    }
+
     /** Returns the events that the peers must keep, because this member is about to exit. */
     public List<ClusterEvent> onLeaving() {
         var stopped = history.addEvent(

@@ -10,11 +10,15 @@ import io.actd.persistence.state.auth.AuthChecks;
 import io.actd.persistence.state.auth.AuthState;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the user behind a caller's credentials, in the applied state (spec ). Thread-safe. */
 record Authenticator(ReadApi member, AuthConfig config) {
+    /** How long a token of StatusAuthenticate stays valid after its last use. */
+    private static final Duration STATUS_TOKEN_TTL = Duration.ofMinutes(5);
+
     /** Returns the identity of the caller, or null if this member does not currently accept its token (spec A-19). */
     private @Nullable AuthInfo find(Caller caller, AuthState auth) {
         return switch (caller.credentials()) {
@@ -32,12 +36,19 @@ record Authenticator(ReadApi member, AuthConfig config) {
     }
 
     private @Nullable AuthInfo findBearer(Caller caller, String token, AuthState auth) {
-        if (config.tokens() instanceof TokenProvider.Simple(var ttl)) {
-            var user = member.state().tokens().use(token, ttl);
-            return user == null ? null : new AuthInfo(user, auth.revision());
-        }
+        if (isStatusToken(token)) return findSimple(token, STATUS_TOKEN_TTL, auth);
+        if (config.tokens() instanceof TokenProvider.Simple(var ttl)) return findSimple(token, ttl, auth);
         var claims = claims(caller);
         return claims == null ? null : claims.identityIn(auth);
+    }
+
+    private @Nullable AuthInfo findSimple(String token, Duration ttl, AuthState auth) {
+        var user = member.state().tokens().use(token, ttl);
+        return user == null ? null : new AuthInfo(user, auth.revision());
+    }
+
+    private static boolean isStatusToken(@Nullable String token) {
+        return token != null && token.startsWith(TokenProvider.STATUS_PREFIX);
     }
 
     /** Returns null unless the caller has a JWT that is verified and valid. */
@@ -56,6 +67,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
         if (!(config.tokens() instanceof TokenProvider.Jwt jwt)
                 || !(caller.credentials() instanceof Credentials.Presented presented)
                 || presented.token == null
+                || isStatusToken(presented.token)
                 || presented.verification != null) return false;
         var cached = jwt.cached(presented.token);
         if (cached != null) presented.verification = cached;
@@ -101,12 +113,17 @@ record Authenticator(ReadApi member, AuthConfig config) {
                 : new Client(Client.Kind.CERTIFICATE, name);
     }
 
-    /** Returns the caller's current permissions. The token is validated only if they are used. */
-    AuthChecks permissions(Caller caller, AuthChecks.Mode mode, Consumer<AuthInfo> onIdentified) {
+    /**
+     * Returns the caller's current permissions. The token is validated only if they are used.
+     *
+     * @param forStatus whether the operation only reports a status, so that a token of StatusAuthenticate suffices
+     */
+    AuthChecks permissions(Caller caller, boolean forStatus, AuthChecks.Mode mode, Consumer<AuthInfo> onIdentified) {
         var auth = member.state().auth();
         return new AuthChecks(
                 auth,
                 Suppliers.memoize(() -> {
+                    EtcdError.INVALID_AUTH_TOKEN.throwIf(!forStatus && auth.enabled() && isStatusToken(token(caller)));
                     var identity = identify(caller, auth);
                     onIdentified.accept(identity);
                     return identity;

@@ -186,7 +186,10 @@ public final class Call implements Requester {
         if (checked != null && checked.auth() == member().state().auth()) return checked;
         var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
         checked = processor.authenticator.permissions(
-                caller, operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode, this::onIdentified);
+                caller,
+                policy.priority() == Operation.Priority.STATUS,
+                operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode,
+                this::onIdentified);
         if (checked.auth().enabled()) operation.authorize(checked, state());
         permissions = checked;
         return checked;

@@ -196,7 +196,7 @@ final class Proposer {
                 RequestException.throwIfError(member.state().alarms().check(call.policy.blockedBy()));
                 var caller = call.processor()
                         .authenticator
-                        .permissions(call.caller(), AuthChecks.Mode.FULL, call::onIdentified);
+                        .permissions(call.caller(), false, AuthChecks.Mode.FULL, call::onIdentified);
                 if (caller.auth().enabled()) command.authorize(caller, call.state());
                 boolean ofTenant = member.state().read(state -> {
                     var limited = QuotaTable.of(state).limit(state, entry);

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The type of token that Authenticate returns, so that later calls need no password (spec A-23). */
 public sealed interface TokenProvider {
+    /** Begins the tokens of StatusAuthenticate, whatever the provider is. No other token begins like this. */
+    String STATUS_PREFIX = "status.";
+
     /**
      * Random strings that every member keeps in memory.
      *

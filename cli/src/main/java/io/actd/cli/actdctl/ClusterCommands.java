@@ -56,7 +56,10 @@ final class ClusterCommands extends CommandGroup {
             requireArgs(0, 0, "cluster status takes no arguments");
             requireFormat("simple", "table", "json");
             if (changes < 0) throw badArguments("--changes must not be negative");
-            var report = new ClusterReport(status(client()), changes);
+            ClusterReport report;
+            try (var client = RpcClient.forStatus(flags().settings())) {
+                report = new ClusterReport(status(client), changes);
+            }
             if (format().equals("json")) println(report.json());
             else print(report.text(format().equals("table") ? Table::toString : Table::toPlainString));
             return report.isAvailable() ? 0 : CommandException.ERROR;

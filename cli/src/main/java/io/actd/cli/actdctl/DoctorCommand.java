@@ -74,7 +74,7 @@ final class DoctorCommand extends ClientCommand {
     }
 
     private static Result diagnose(RpcClient.Settings settings) {
-        try (var client = new RpcClient(settings)) {
+        try (var client = RpcClient.forStatus(settings)) {
             try {
                 return new Result(
                         client.call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance()), true);
@@ -99,7 +99,7 @@ final class DoctorCommand extends ClientCommand {
                 .build();
     }
 
-    /** Nobody can log in without a quorum. */
+    /** Without a quorum, nobody can log in to etcd or to actd 0.2. */
     private void explainFailures(List<Finding> findings) {
         findings.stream()
                 .map(finding -> QuorumDiagnosis.explain(finding.getEvidence(), flags()))

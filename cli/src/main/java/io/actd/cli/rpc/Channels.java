@@ -1,5 +1,6 @@
 package io.actd.cli.rpc;
 
+import io.actd.protocol.StatusPreface;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.StatusRequest;
@@ -12,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -43,9 +45,10 @@ final class Channels {
     /**
      * Returns a channel that is connected.
      *
-     * @throws IOException if the first attempt to connect fails or times out
+     * @param statusOnly whether to send the {@link StatusPreface}
+     * @throws IOException if the first attempt to connect fails or times out; an {@link EOFException} if the server has closed it
      */
-    static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
+    static ManagedChannel connect(URI endpoint, TlsOptions tls, boolean statusOnly, long timeoutNanos)
             throws IOException, InterruptedException {
         var builder = builder(endpoint)
                 .eventLoopGroup(EVENT_LOOP)
@@ -54,6 +57,7 @@ final class Channels {
                 .userAgent("actdctl")
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(Integer.MAX_VALUE);
+        if (statusOnly) builder.maxInboundMetadataSize(StatusPreface.MAX_HEADER_LIST_BYTES);
         if ("https".equals(endpoint.getScheme())) builder.sslContext(tls.context());
         else builder.usePlaintext();
         var channel = builder.build();
@@ -99,7 +103,10 @@ final class Channels {
         } catch (RpcException e) {
             var cause = e.getCause();
             boolean closed = cause == null || TlsErrors.isClosedByPeer(cause);
-            return new IOException(closed ? RpcException.TLS_ERRORS.closedImmediately() : e.text(), cause);
+            var failure =
+                    closed ? new EOFException(RpcException.TLS_ERRORS.closedImmediately()) : new IOException(e.text());
+            failure.initCause(cause);
+            return failure;
         }
     }
 }

@@ -3,9 +3,12 @@ package io.actd.cli.rpc;
 import com.google.common.base.Throwables;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -57,13 +60,27 @@ public final class RpcClient implements AutoCloseable {
     }
 
     private final Settings settings;
+    private final boolean statusOnly;
     private final Metadata commonHeaders = new Metadata();
     private @Nullable ManagedChannel channel;
     private @Nullable String token;
 
     /** Creates a client that connects and authenticates on its first call. */
     public RpcClient(Settings settings) {
+        this(settings, false);
+    }
+
+    /**
+     * Creates a client for ClusterStatus and Diagnose that needs no quorum, not even to log in. If no endpoint serves clients, it
+     * also accepts a member that has had no leader since its start.
+     */
+    public static RpcClient forStatus(Settings settings) {
+        return new RpcClient(settings, true);
+    }
+
+    private RpcClient(Settings settings, boolean statusOnly) {
         this.settings = settings;
+        this.statusOnly = statusOnly;
         this.token = settings.token.isEmpty() ? null : settings.token;
     }
 
@@ -149,17 +166,23 @@ public final class RpcClient implements AutoCloseable {
             throw new RpcException(RpcException.CANCELLED, "interrupted");
         }
         channel = known;
-        if (token == null && !settings.user.isEmpty()) login();
+        if (token == null && !settings.user.isEmpty()) login(statusOnly);
         return known;
     }
 
     /** Authenticates. Like etcdctl, tolerates a server that has authentication disabled (spec CT-3). */
-    private void login() {
+    private void login(boolean forStatus) {
         var request = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
+        var local =
+                StatusAuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
-            token = call(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
+            var response = forStatus
+                    ? call(ExtensionGrpc.getStatusAuthenticateMethod(), local.build())
+                    : call(AuthGrpc.getAuthenticateMethod(), request.build());
+            token = response.getToken();
         } catch (RpcException e) {
-            if (!e.text().equals("etcdserver: authentication is not enabled"))
+            if (forStatus && e.code() == RpcException.UNIMPLEMENTED) login(false);
+            else if (!e.text().equals("etcdserver: authentication is not enabled"))
                 throw new AuthenticationException(e.text());
         }
     }
@@ -181,15 +204,23 @@ public final class RpcClient implements AutoCloseable {
         while (true) {
             String reason = "";
             boolean retryable = false;
-            for (var endpoint : settings.endpoints) {
+            var attempts = new ArrayList<>(settings.endpoints);
+            for (int i = 0; i < attempts.size(); i++) {
+                var endpoint = attempts.get(i);
+                boolean repeated = i >= settings.endpoints.size();
                 try {
                     // As with etcdctl, the last endpoint also gets the call timeout.
                     var extra = endpoint.equals(settings.endpoints.getLast()) ? settings.callTimeout : Duration.ZERO;
                     return Channels.connect(
                             endpoint,
                             settings.tls,
+                            repeated,
                             settings.dialTimeout.plus(extra).toNanos());
                 } catch (IOException e) {
+                    // A member that serves only the status closes all other connections. It is asked last, because it
+                    // knows
+                    // least.
+                    if (statusOnly && !repeated && e instanceof EOFException) attempts.add(endpoint);
                     reason = "cannot reach " + endpoint + ": " + e.getMessage();
                     // Netty wraps an alert that arrives after the client's part of the handshake.
                     retryable |= Throwables.getCausalChain(e).stream().noneMatch(SSLException.class::isInstance);

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.base.Joiner;
 import com.google.protobuf.ByteString;
 import io.actd.actors.request.auth.Authenticate;
+import io.actd.actors.request.auth.StatusAuthenticate;
 import io.actd.actors.request.cluster.Diagnose;
 import io.actd.actors.request.cluster.StatusReport;
 import io.actd.actors.request.lease.LeaseKeepAlive;
@@ -61,7 +62,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Permissions, the audit log, alarms, and what a rejected call leaves behind. */
 class AdmissionConformanceTest {
     /** What succeeds without credentials. */
-    private static final Set<Class<?>> FOR_ANYBODY = Set.of(Authenticate.class, AuthQuery.Status.class);
+    private static final Set<Class<?>> FOR_ANYBODY =
+            Set.of(Authenticate.class, StatusAuthenticate.class, AuthQuery.Status.class);
 
     /** What succeeds for a user without permissions, but must still reveal no secret. */
     private static final Set<Class<?>> FOR_ANY_USER = Set.of(

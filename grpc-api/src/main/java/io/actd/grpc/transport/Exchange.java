@@ -164,8 +164,9 @@ abstract class Exchange {
         return admission != null && admission.isUnary();
     }
 
-    /** False if there is no memory for the metadata. */
+    /** False if the port does not serve this request yet, or if there is no memory for the metadata. */
     final boolean open(RequestHead request) {
+        if (connection.port.isStatusOnly() && !StatusRequests.includes(request)) return false;
         var opened = new Admission(this, request);
         memory = opened.sender.memory().of(MemoryBudgets.Budget.CONNECTIONS);
         if (!tryHold(request.sizeBytes())) {

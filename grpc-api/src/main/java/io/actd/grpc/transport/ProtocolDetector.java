@@ -42,8 +42,24 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         var tls = endpoint.tls();
         if (secure == null && tls != null && (!endpoint.plaintext() || in.getByte(in.readerIndex()) == TLS_HANDSHAKE))
             startTls(context, tls.get());
-        else if (in.readableBytes() >= HTTP2.length())
-            startHttp(context, HTTP2.equals(in.toString(in.readerIndex(), HTTP2.length(), StandardCharsets.US_ASCII)));
+        else if (in.readableBytes() >= HTTP2.length()) detectHttp(context, in);
+    }
+
+    private void detectHttp(ChannelHandlerContext context, ByteBuf in) {
+        boolean http2 = HTTP2.equals(in.toString(in.readerIndex(), HTTP2.length(), StandardCharsets.US_ASCII));
+        if (!http2 || !connection.port.isStatusOnly()) {
+            startHttp(context, http2);
+            return;
+        }
+        switch (StatusRequests.preface(in)) {
+            case INCOMPLETE -> {}
+            case STATUS -> startHttp(context, true);
+            case OTHER -> {
+                // Without the server's SETTINGS frame, gRPC clients handle this like a refused connection.
+                in.skipBytes(in.readableBytes());
+                connection.abort();
+            }
+        }
     }
 
     private void startTls(ChannelHandlerContext context, SslContext server) {
@@ -80,7 +96,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 return;
             }
             connection.onHandshake(secure.engine().getSession());
-            if (ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol())) startHttp(context, true);
+            if (ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol()) && !connection.port.isStatusOnly())
+                startHttp(context, true);
         }
     }
 

@@ -5,10 +5,14 @@ const TIMEOUT_MILLIS = 30_000;
 const STATUS_TIMEOUT_MILLIS = 4000;
 const POLL_MILLIS = 1000;
 const PERMISSION_DENIED = 7;
+const UNAVAILABLE = 14;
 const UNAUTHENTICATED = 16;
 
 export const state = {
-  /** { name, token, roles, readable }; null if authentication is disabled. `readable` is null if all keys are. */
+  /**
+   * { name, token, roles, readable, statusOnly }; null if authentication is disabled. `readable` is null if all keys are.
+   * `statusOnly` is set after a login without a quorum.
+   */
   user: JSON.parse(sessionStorage.getItem('actd.user')),
   needsLogin: false,
   /** The latest ClusterStatus, and why the call after it failed. */
@@ -32,8 +36,8 @@ export const isDenied = error => error.code === PERMISSION_DENIED;
 export const isRoot = () => !state.user || state.user.roles.includes('root');
 
 /** Posts to /v3/PATH. The error has the gRPC status in `code`, if the member sent one. */
-export async function call(path, request = {}, { token = state.user?.token, timeout = TIMEOUT_MILLIS } = {}) {
-  const response = await post(path, request, token, AbortSignal.timeout(timeout));
+export async function call(path, request = {}, { token = state.user?.token, timeout = TIMEOUT_MILLIS, headers } = {}) {
+  const response = await post(path, request, token, AbortSignal.timeout(timeout), headers);
   return JSON.parse(await response.text().catch(noResponse));
 }
 
@@ -54,9 +58,9 @@ export async function* stream(path, request, signal) {
   }
 }
 
-async function post(path, request, token, signal) {
+async function post(path, request, token, signal, moreHeaders) {
   const sentIn = session;
-  const headers = token ? { Authorization: token } : {};
+  const headers = { ...(token && { Authorization: token }), ...moreHeaders };
   const response = await fetch(`../v3/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(noResponse);
   if (response.ok) return response;
   const body = await response.text().catch(noResponse);
@@ -118,9 +122,20 @@ export const readablePrefixes = () => readableRanges('').map(prefixOf).filter(pr
 export const authenticate = (name, password) => call('auth/authenticate', { name, password }, { token: null });
 
 export async function login(name, password) {
-  const { token } = await authenticate(name, password);
-  setUser(await readUser(name, token), { needsLogin: false, statusError: null, generation: state.generation + 1 });
+  let user;
+  try {
+    const { token } = await call('auth/authenticate', { name, password }, { token: null, headers: { 'Grpc-Metadata-hasleader': 'true' } });
+    user = await readUser(name, token);
+  } catch (error) {
+    if (error.code !== undefined && error.code !== UNAVAILABLE) throw error;
+    const { token } = await call('actd/status-authenticate', { name, password }, { token: null });
+    user = { name, token, roles: [], readable: [], statusOnly: true };
+  }
+  setUser(user, { needsLogin: false, statusError: null, generation: state.generation + 1 });
 }
+
+/** Whether only the overview works, because the member has had no leader since its start or since the login. */
+export const isStatusOnly = () => Boolean(state.status?.starting || state.user?.statusOnly);
 
 /** Runs an action that invalidates the token and replaces it. Calls that overlap with it do not ask for a login. */
 export async function replaceSession(action) {

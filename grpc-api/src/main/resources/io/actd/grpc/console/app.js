@@ -1,6 +1,6 @@
 // The entry point: navigation, login, theme and the banner about the member's state.
 import { html, render, useErrorBoundary, useState } from './lib/preact.js';
-import { login, logout, pollStatus, state } from './api.js';
+import { isStatusOnly, login, logout, pollStatus, state } from './api.js';
 import { Empty, ErrorNotice, Icon, currentRoute, go, link, useAction } from './components.js';
 import { Access } from './access.js';
 import { Clients } from './clients.js';
@@ -49,6 +49,11 @@ function App() {
 function Page({ view, parameters }) {
   const [error] = useErrorBoundary(console.error);
   if (error) return html`<${Empty} title="This page cannot be shown">${error.message}<//>`;
+  if (view && view !== Overview && isStatusOnly()) {
+    return state.status.leader && !state.status.starting
+      ? html`<${Empty} title="Log out and in again to see this page">You logged in while there was no leader.<//>`
+      : html`<${Empty} title="This page needs a leader"><a href=${link('overview')}>Open the overview</a><//>`;
+  }
   return view ? html`<${view} parameters=${parameters} />` : html`<${Empty} title="There is no such page" />`;
 }
 
@@ -79,6 +84,10 @@ function Banner() {
     text = 'Your client certificate has a common name, which the JSON gateway rejects. Use a certificate without one, and log in with a password.';
   } else if (statusError) {
     text = `${statusError.message} ${status ? 'What you see may be out of date. ' : ''}Retrying…`;
+  } else if (status?.starting) {
+    text = 'This member has not caught up with a leader since it started. Until it has, it serves only the overview.';
+  } else if (status && !status.leader && isStatusOnly()) {
+    text = 'This member has no leader. A login without a leader gives access only to the overview.';
   } else if (status && !status.leader) {
     text = 'This member has no leader. You see its own copy of the data, and writes fail.';
   } else return null;

@@ -98,7 +98,7 @@ export function EnableDialog({ auth, onClose }) {
 
 /** Warns of the user that an interrupted enableAuth() has left, in whichever browser that was. */
 export function FallbackNotice() {
-  const mayList = isRoot() && Boolean(state.status.leader);
+  const mayList = isRoot() && Boolean(state.status.leader) && !state.status.starting;
   const { data: remains } = useQuery(async () => mayList && (await call('auth/user/list')).users?.includes(FALLBACK_USER), [mayList]);
   return remains && html`<p id="fallback" class="notice bad" role="alert">
     Enabling authentication has left the temporary user ${FALLBACK_USER}, which may have the role root. Make sure that root can log in, and delete ${FALLBACK_USER}.

@@ -114,6 +114,7 @@ final class DiscoveryMonitor {
             warning.set(
                     address
                             + " belongs to another cluster or cluster incarnation; check --discovery-peer-urls, or start the members of the wrong one with empty data directories");
+            member.connections().recordOtherIncarnation(address);
             duplicateBootstrap.evaluate(member, address, response);
             return;
         }

@@ -14,7 +14,7 @@ public interface HostProcess {
     }
 
     /**
-     * Called just before the client ports open.
+     * Called when the member has opened its store, before it waits for a leader and opens its client ports.
      *
      * @param stop shuts the member down gracefully, and blocks until it has stopped
      */

@@ -20,6 +20,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.registry.client.LocalClient;
 import io.actd.registry.dns.DnsServer;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -32,6 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens and closes a member's listeners: first those for metrics and health, later those for clients. */
+/** Opens and closes a member's listeners: first those for metrics and health, later those for clients (ADR 21). */
 final class Listeners {
     private static final Logger log = LoggerFactory.getLogger(Listeners.class);
     /** The grace period for requests on the metrics and management ports. */
@@ -56,16 +60,21 @@ final class Listeners {
     /** The metrics ports get the memory budgets of a heap of this size. */
     private static final long METRICS_HEAP_BYTES = 32 << 20;
 
+    /** A member that has been without a leader for this many election timeouts opens its client ports for the status. */
+    private static final int LEADERLESS_ELECTION_TIMEOUTS = 3;
+
     private final ActorSystem<?> system;
     private final NodeConfig config;
     private final NodeMetrics metrics;
     private final Security security;
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
+    private final List<String> httpUrls = new CopyOnWriteArrayList<>();
     private final List<ClientPort> clientPorts = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
     /** Null until {@link #bindMember} is called. */
     private volatile @Nullable HttpEndpoints endpoints;
 
+    private volatile boolean statusOnly;
     private volatile boolean clientsOpen;
     private volatile boolean closing;
 
@@ -90,6 +99,7 @@ final class Listeners {
         var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(
                 config.urls().metrics(),
+                () -> false,
                 endpoint ->
                         new ClientPort(endpoint, handler, RequestClassifier.BY_ADDRESS, system, api, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
@@ -155,7 +165,7 @@ final class Listeners {
     }
 
     /** True from the moment the last client port is open until a shutdown begins. */
-    private boolean isServing() {
+    boolean isServing() {
         return clientsOpen && !closing;
     }
 
@@ -177,22 +187,65 @@ final class Listeners {
     }
 
     /**
-     * Opens the client ports. Logs etcd's lines only afterwards, so a script that waits for them can connect
+     * Blocks until {@code ready} completes, or until the member has been without a leader for so long that an operator may have to
+     * act. In the second case it opens the client ports, but only for the status of the cluster. If it cannot, it fails {@code ready}.
+     */
+    void serveStatusWithoutLeader(ApiServer api, MemberApi member, CompletableFuture<?> ready) {
+        var heartbeat = config.member().heartbeat();
+        var limit = config.member().electionTimeout().multipliedBy(LEADERLESS_ELECTION_TIMEOUTS);
+        var done = ready.handle((result, failure) -> true);
+        for (var leaderless = Duration.ZERO; leaderless.compareTo(limit) < 0; ) {
+            try {
+                done.get(heartbeat.toNanos(), TimeUnit.NANOSECONDS);
+                return;
+            } catch (TimeoutException notReady) {
+                // A member that has not applied its own addition may not know the users either, and would admit
+                // anybody.
+                boolean joined = member.state().members().find(member.memberId()) != null;
+                leaderless = joined && !member.status().hasLeader() ? leaderless.plus(heartbeat) : Duration.ZERO;
+            } catch (InterruptedException | ExecutionException e) {
+                ready.completeExceptionally(new StartupException("interrupted", e));
+                return;
+            }
+        }
+        try {
+            statusOnly = true;
+            bindClients(api);
+            log.atWarn()
+                    .addKeyValue("client-urls", clientUrls)
+                    .log("there is no leader; until there is one, the client ports serve only \"actdctl doctor\", "
+                            + "\"actdctl cluster status\" and the console's overview");
+        } catch (StartupException e) {
+            ready.completeExceptionally(e);
+        }
+    }
+
+    private void bindClients(ApiServer api) throws StartupException {
+        if (!clientPorts.isEmpty()) return;
+        var urls = config.urls();
+        clientUrls.addAll(open(
+                urls.clients(),
+                () -> statusOnly,
+                endpoint -> api.bind(endpoint, urls.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC),
+                clientPorts::add));
+        httpUrls.addAll(open(
+                urls.http(), () -> statusOnly, endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add));
+    }
+
+    /**
+     * Opens the client ports for all requests. Logs etcd's lines only afterwards, so a script that waits for them can connect
      * immediately.
      */
     void openClients(ApiServer api) throws StartupException {
         var urls = config.urls();
-        clientUrls.addAll(open(
-                urls.clients(),
-                endpoint -> api.bind(endpoint, urls.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC),
-                clientPorts::add));
-        var http = open(urls.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP), clientPorts::add);
+        statusOnly = false;
+        bindClients(api);
         clientsOpen = true;
         log.info("ready to serve client requests");
         if (config.api().features().contains(ApiConfig.ApiFeature.CONSOLE))
-            logConsole(urls.http().isEmpty() ? clientUrls : http);
+            logConsole(urls.http().isEmpty() ? clientUrls : httpUrls);
         logServing(clientUrls, urls.http().isEmpty() ? "grpc+http" : "grpc");
-        logServing(http, "http");
+        logServing(httpUrls, "http");
     }
 
     private interface Binder {
@@ -200,12 +253,13 @@ final class Listeners {
     }
 
     /** Returns the URLs with their actual ports. URLs that differ only in whether they use TLS share one socket. */
-    private List<String> open(List<Url> urls, Binder binder, Consumer<ClientPort> onOpened) throws StartupException {
+    private List<String> open(List<Url> urls, BooleanSupplier statusOnly, Binder binder, Consumer<ClientPort> onOpened)
+            throws StartupException {
         var byAddress = urls.stream()
                 .collect(Collectors.groupingBy(Listeners::address, LinkedHashMap::new, Collectors.toList()));
         var open = new ArrayList<String>();
         for (var shared : byAddress.values()) {
-            var port = bind(shared, binder);
+            var port = bind(shared, statusOnly, binder);
             onOpened.accept(port);
             for (var url : shared)
                 open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
@@ -219,15 +273,17 @@ final class Listeners {
                 : new InetSocketAddress(url.host(), url.portNumber());
     }
 
-    private ClientPort bind(List<Url> shared, Binder binder) throws StartupException {
+    private ClientPort bind(List<Url> shared, BooleanSupplier statusOnly, Binder binder) throws StartupException {
         var url = shared.getFirst();
         boolean plaintext = !shared.stream().allMatch(Url::secure);
         boolean tls = shared.stream().anyMatch(Url::secure);
+        Supplier<SslContext> context = () -> security.clients()
+                .orElseThrow()
+                .clientPort(statusOnly.getAsBoolean() ? ListenEndpoint.ALPN_HTTP_1_FIRST : ListenEndpoint.ALPN);
         // Loads the native library now, and not on an event loop.
         if (tls) security.clients().orElseThrow().clientPort();
         try {
-            return binder.bind(new ListenEndpoint(
-                    address(url), plaintext, tls ? security.clients().orElseThrow()::clientPort : null));
+            return binder.bind(new ListenEndpoint(address(url), plaintext, tls ? context : null, statusOnly));
         } catch (IOException e) {
             var address = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
             throw new StartupException("listen " + address + ": " + e.getMessage(), e);

@@ -132,6 +132,7 @@ public final class Node {
 
     private void onOtherIncarnation(List<String> peerUrls) {
         var member = opened.getNow(null);
+        if (member != null) peerUrls.forEach(member.connections()::recordOtherIncarnation);
         if (member != null) duplicateBootstrap.onOtherIncarnation(member, peerUrls);
     }
 
@@ -207,6 +208,7 @@ public final class Node {
             mustRejoin.thenAccept(cause -> restart(rejoin.apply(cause)));
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
             abort();
+            if (restarter.isCancelled()) throw StartupException.stopped();
             if (mustRejoin.isDone()) throw StartupException.because(mustRejoin.join());
             throw e;
         }
@@ -262,6 +264,10 @@ public final class Node {
         ApiServer clients;
         try {
             clients = listeners.prepareClients(processor);
+            addShutdownTasks(openedMember, clients);
+            host.beforeServing(restarter::stop);
+            listeners.startSampling(openedMember);
+            listeners.serveStatusWithoutLeader(clients, openedMember, ready);
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead
         }
@@ -274,10 +280,7 @@ public final class Node {
                         openedMember.state().members().managed().get()));
         MarkerFile.RESTORED.delete(environment, config.dataDir());
         if (config.bootstrap().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
-        addShutdownTasks(openedMember, clients);
         startHealthChecks();
-        listeners.startSampling(openedMember);
-        host.beforeServing(restarter::stop);
         listeners.openClients(clients);
     }
 
@@ -346,8 +349,9 @@ public final class Node {
     private void addShutdownTasks(MemberApi member, ApiServer clients) {
         var shutdown = CoordinatedShutdown.get(system);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", () -> {
+            boolean serving = listeners.isServing();
             listeners.reportNotReady(clients);
-            return prepareStop(member);
+            return serving ? prepareStop(member) : CompletableFuture.completedFuture(Done.getInstance());
         });
         shutdown.addTask(
                 CoordinatedShutdown.PhaseServiceUnbind(), "clients", () -> listeners.closeClients(member, clients));

@@ -35,7 +35,8 @@ final class NodeRestarter {
                 shutDown = null;
                 started = launch.call();
             } catch (Throwable failure) {
-                boolean reported = failure instanceof StartupException startup && startup.isRemoval();
+                boolean reported =
+                        failure instanceof StartupException startup && (startup.isRemoval() || startup.isStop());
                 if (!cancelled && !reported) host.onExit(NodeExit.FAILED, StartupException.reason(failure));
             } finally {
                 successor.complete(Optional.ofNullable(started));
@@ -56,6 +57,11 @@ final class NodeRestarter {
         }
         successor.join().ifPresent(Node::stop);
         shutDownNode();
+    }
+
+    /** Returns whether {@link #stop} was called. */
+    boolean isCancelled() {
+        return cancelled;
     }
 
     private void shutDownNode() {

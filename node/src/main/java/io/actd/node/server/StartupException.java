@@ -2,6 +2,7 @@ package io.actd.node.server;
 
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.raft.LogRollbackException;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,15 @@ public final class StartupException extends Exception {
     /** Returns whether the member cannot start because it was removed for good. */
     boolean isRemoval() {
         return getCause() instanceof MemberRemovedException;
+    }
+
+    /** Returns whether the member was told to stop before it was ready, which is no failure. */
+    public boolean isStop() {
+        return getCause() instanceof CancellationException;
+    }
+
+    static StartupException stopped() {
+        return new StartupException("the member was stopped while starting", new CancellationException());
     }
 
     static StartupException because(Throwable failure) {

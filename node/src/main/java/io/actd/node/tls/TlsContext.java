@@ -1,10 +1,10 @@
 package io.actd.node.tls;
 
-import com.google.common.base.Suppliers;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
@@ -27,7 +27,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -60,7 +61,7 @@ public final class TlsContext {
             List<X509Certificate> trustedCa,
             @Nullable X509CRL revoked,
             SSLContext serverContext,
-            Supplier<SslContext> clientPorts,
+            Function<ApplicationProtocolConfig, SslContext> clientPorts,
             SSLContext clientContext) {}
 
     private interface Loader<T> {
@@ -126,13 +127,15 @@ public final class TlsContext {
             var serverContext = context(own, trust);
             var clientContext = outgoing == null ? serverContext : context(outgoing, trust);
             // Lazy, because peers do not need the native library.
+            var clientPorts = new ConcurrentHashMap<ApplicationProtocolConfig, SslContext>();
             return new Loaded(
                     own,
                     outgoing,
                     trustedCa,
                     revoked,
                     serverContext,
-                    Suppliers.memoize(() -> nettyContext(own, trustedCa, trust[0], serverContext)),
+                    alpn -> clientPorts.computeIfAbsent(
+                            alpn, absent -> nettyContext(own, trustedCa, trust[0], serverContext, alpn)),
                     clientContext);
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
@@ -140,7 +143,11 @@ public final class TlsContext {
     }
 
     private SslContext nettyContext(
-            @Nullable KeyMaterial keys, List<X509Certificate> trustedCa, TrustManager trust, SSLContext jdk) {
+            @Nullable KeyMaterial keys,
+            List<X509Certificate> trustedCa,
+            TrustManager trust,
+            SSLContext jdk,
+            ApplicationProtocolConfig alpn) {
         var protocol = settings.protocol();
         var clientAuth = requiresClientCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
         if (keys != null && prefersOpenSsl() && isSupportedByOpenSsl(keys, trustedCa)) {
@@ -152,7 +159,7 @@ public final class TlsContext {
                         .clientAuth(clientAuth)
                         .protocols(protocol.versions())
                         .ciphers(protocol.cipherSuites().isEmpty() ? null : protocol.cipherSuites())
-                        .applicationProtocolConfig(ListenEndpoint.ALPN)
+                        .applicationProtocolConfig(alpn)
                         .build();
             } catch (SSLException e) {
                 log.atWarn()
@@ -166,7 +173,7 @@ public final class TlsContext {
                 false,
                 List.of(parameters.getCipherSuites()),
                 IdentityCipherSuiteFilter.INSTANCE,
-                ListenEndpoint.ALPN,
+                alpn,
                 clientAuth,
                 parameters.getProtocols(),
                 false);
@@ -306,7 +313,12 @@ public final class TlsContext {
 
     /** The context for a new connection to a client port. */
     public SslContext clientPort() {
-        return current().clientPorts().get();
+        return clientPort(ListenEndpoint.ALPN);
+    }
+
+    /** Like {@link #clientPort()}, with one of the protocol lists in {@link ListenEndpoint}. */
+    public SslContext clientPort(ApplicationProtocolConfig alpn) {
+        return current().clientPorts().apply(alpn);
     }
 
     /** The engine for an incoming connection. */

@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +38,10 @@ class ReadinessTest {
         var node = Node.start(config, new Failpoints(), new HostProcess() {
             @Override
             public void beforeServing(Runnable stop) {
+                Polling.await("only the client port is missing", Duration.ofMinutes(1), () -> Optional.of(
+                                get(metrics + "/readyz").body())
+                        .filter(checks ->
+                                checks.contains("[+]linearizable_read") && checks.contains("[-]client_listeners")));
                 beforeServing.addAll(passingChecks());
             }
 
@@ -65,15 +72,13 @@ class ReadinessTest {
     }
 
     private List<String> passingChecks() {
-        try (var http = HttpClient.newHttpClient()) {
-            return allChecks().stream().filter(url -> passes(http, url)).toList();
-        }
+        return allChecks().stream().filter(url -> get(url).statusCode() == 200).toList();
     }
 
-    private static boolean passes(HttpClient http, String url) {
+    private static HttpResponse<String> get(String url) {
         var request = HttpRequest.newBuilder(URI.create(url)).build();
-        var response =
-                http.sendAsync(request, HttpResponse.BodyHandlers.discarding()).join();
-        return response.statusCode() == 200;
+        try (var http = HttpClient.newHttpClient()) {
+            return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+        }
     }
 }

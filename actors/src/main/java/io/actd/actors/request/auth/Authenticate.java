@@ -56,24 +56,27 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
     @Override
     public CompletionStage<Message> execute(Call call) {
         var auth = call.member().state().auth();
-        var user = auth.user(request.getName());
+        var config = call.processor().settings().auth();
+        return checkPassword(request.getName(), request.getPassword(), auth, call)
+                .thenCompose(checked -> switch (config.tokens()) {
+                    case TokenProvider.Simple simple ->
+                        replicate(call.processor().settings().passwords().newToken(), auth, call);
+                    case TokenProvider.Jwt jwt -> sign(jwt, auth, call);
+                    case TokenProvider.None none -> throw new RequestException(EtcdError.AUTH_FAILED);
+                });
+    }
+
+    /** Throws, or returns a stage that fails, unless the user has this password in {@code auth}. */
+    static CompletionStage<Void> checkPassword(String name, String password, AuthState auth, Call call) {
+        var user = auth.user(name);
         EtcdError.AUTH_NOT_ENABLED.throwIf(!auth.enabled());
         if (user == null) throw new RequestException(EtcdError.AUTH_FAILED);
         EtcdError.NO_PASSWORD_USER.throwIf(user.getOptions().getNoPassword());
-        var config = call.processor().settings().auth();
         return call.processor()
                 .settings()
                 .passwords()
-                .matches(request.getPassword(), user.getPassword().toStringUtf8(), call)
-                .thenCompose(matches -> {
-                    EtcdError.AUTH_FAILED.throwIf(!matches);
-                    return switch (config.tokens()) {
-                        case TokenProvider.Simple simple ->
-                            replicate(call.processor().settings().passwords().newToken(), auth, call);
-                        case TokenProvider.Jwt jwt -> sign(jwt, auth, call);
-                        case TokenProvider.None none -> throw new RequestException(EtcdError.AUTH_FAILED);
-                    };
-                });
+                .matches(password, user.getPassword().toStringUtf8(), call)
+                .thenAccept(matches -> EtcdError.AUTH_FAILED.throwIf(!matches));
     }
 
     /** A simple token goes through the log, because all members must know it. */

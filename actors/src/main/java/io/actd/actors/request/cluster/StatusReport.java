@@ -127,6 +127,7 @@ public interface StatusReport extends Procedure {
                     .setKeys(state.store().keyCount())
                     .setDbSize(state.maintenance().dbSizeBytes())
                     .setDbSizeQuota(Math.max(0, settings.limits().quotaBytes()))
+                    .setStarting(!call.member().events().isCaughtUp())
                     .setServicePrefix(settings.servicePrefix().toStringUtf8())
                     .build();
         }

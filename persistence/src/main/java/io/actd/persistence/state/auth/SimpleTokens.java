@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The simple tokens that this member has applied (spec A-23). Each identifies a user, and expires when it is idle for
- * too long. They are kept only in memory. Added by the writer thread, usable from any thread.
+ * too long. They are kept only in memory. Thread-safe.
  */
 public final class SimpleTokens {
     private static final int TOKEN_BYTES = 200;
@@ -64,7 +64,8 @@ public final class SimpleTokens {
         return login.user.toStringUtf8();
     }
 
-    void add(String token, ByteString user) {
+    /** Adds a token, and evicts another one if the limit is reached. */
+    public synchronized void add(String token, ByteString user) {
         if (heapBytes() + TOKEN_BYTES > limitBytes) removeIdle();
         logins.put(token, new Login(user, clock.nanoTime()));
     }

@@ -1,0 +1,64 @@
+package io.actd.actors.request.auth;
+
+import com.google.protobuf.Message;
+import io.actd.actors.request.Call;
+import io.actd.actors.request.Procedure;
+import io.actd.actors.request.TokenProvider;
+import io.actd.persistence.operation.Permissions;
+import io.actd.persistence.operation.RequestLimits;
+import io.actd.persistence.operation.State;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.extension.StatusAuthenticateRequest;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Exchanges a password for a token without a quorum. The password is compared with this member's applied state, which may be out of
+ * date. So the token is known only here, and gives access only to the status of the cluster.
+ */
+public record StatusAuthenticate(StatusAuthenticateRequest request) implements Procedure {
+    @Override
+    public Policy policy() {
+        return Policy.read(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void validate(RequestLimits limits) {}
+
+    /** Anybody may try, also with an expired token. */
+    @Override
+    public void authorize(Permissions caller, State state) {}
+
+    /** Passwords have their own threads, and tokens their own budget. */
+    @Override
+    public Cost cost(State state) {
+        return Cost.LOOKUP;
+    }
+
+    @Override
+    public CompletionStage<Message> execute(Call call) {
+        var settings = call.processor().settings();
+        var state = call.member().state();
+        var checked = state.auth();
+        return Authenticate.checkPassword(request.getName(), request.getPassword(), checked, call)
+                .thenApply(matches -> {
+                    // Where the operator has disabled logins with a password, they stay disabled.
+                    var provider = settings.auth().tokens();
+                    EtcdError.AUTH_FAILED.throwIf(provider instanceof TokenProvider.None);
+                    EtcdError.VERIFY_ONLY_KEY.throwIf(provider instanceof TokenProvider.Jwt jwt && !jwt.canIssue());
+                    var token =
+                            TokenProvider.STATUS_PREFIX + settings.passwords().newToken();
+                    state.tokens().add(token, request.getNameBytes());
+                    // A later change of the password revokes the token. An earlier one must not be missed.
+                    var user = request.getName();
+                    EtcdError.AUTH_FAILED.throwIf(
+                            !Objects.equals(checked.user(user), state.auth().user(user)));
+                    return AuthenticateResponse.newBuilder()
+                            .setHeader(call.state().header())
+                            .setToken(token)
+                            .build();
+                });
+    }
+}
