@@ -40,6 +40,11 @@ public interface ReadApi {
         return null;
     }
 
+    /** Returns why it is not safe yet to restart the next member of a rollout, although this one serves; empty if it is safe. */
+    default String notReadyReason() {
+        return "";
+    }
+
     /** Returns the error for clients while this member is out of service; otherwise null. */
     default @Nullable EtcdError serviceError() {
         if (state().isCorrupt()) return EtcdError.STORE_CORRUPT;

@@ -1,8 +1,6 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
-import io.actd.persistence.identity.Incarnation;
-import io.actd.protocol.api.Member;
+import io.actd.protocol.join.BootstrappingMember;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -17,9 +15,9 @@ import java.util.TreeSet;
  * confirms only its current proposal, and a member that has bootstrapped never changes its proposal.
  *
  * <p>All initial members must take part: otherwise two members that lost their disks could bootstrap a second cluster
- * while the third is down. Only the disk ID has to be durable. Thread-safe.
+ * while the third is down. Only the disk ID has to be durable.
  */
-public final class BootstrapProtocol {
+final class BootstrapProtocol {
     private final long clusterId;
     private final long self;
     private final long disk;
@@ -34,7 +32,7 @@ public final class BootstrapProtocol {
      *
      * @param members IDs of all initial members, including this one
      */
-    public BootstrapProtocol(long clusterId, long self, long disk, Set<Long> members) {
+    BootstrapProtocol(long clusterId, long self, long disk, Set<Long> members) {
         this.clusterId = clusterId;
         this.self = self;
         this.disk = disk;
@@ -44,44 +42,30 @@ public final class BootstrapProtocol {
     }
 
     /** Returns this member's response to the other initial members. */
-    public synchronized Bootstrapping response() {
-        return new Bootstrapping(clusterId, self, disk, proposal);
+    BootstrappingMember response() {
+        return BootstrappingMember.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(self)
+                .setDisk(disk)
+                .putAllProposal(proposal)
+                .build();
     }
 
     /**
      * Returns the number of the current proposal. Store it with each request: a response counts only for the proposal
      * that was current when the request was sent.
      */
-    public synchronized int round() {
+    int round() {
         return round;
     }
 
     /** Handles a peer's response. Ignores it if it belongs to an earlier round or another cluster. */
-    public synchronized void onResponse(int requestRound, Bootstrapping other) {
+    void onResponse(int requestRound, BootstrappingMember other) {
         if (isBootstrapped() || requestRound != round) return;
-        if (other.clusterId() != clusterId || !members.contains(other.memberId())) return;
-        disks.put(other.memberId(), other.disk());
+        if (other.getClusterId() != clusterId || !members.contains(other.getMemberId())) return;
+        disks.put(other.getMemberId(), other.getDisk());
         if (!proposal.equals(disks)) propose();
-        else if (proposal.equals(other.proposal())) confirmedBy.add(other.memberId());
-    }
-
-    /** Handles the news that a peer has durably bootstrapped the cluster with these disks, by member ID. */
-    public synchronized void onPeerBootstrapped(Map<Long, Long> initialMembers) {
-        if (!proposal.isEmpty() && proposal.equals(initialMembers)) confirmedBy.addAll(members);
-    }
-
-    /**
-     * Returns whether {@code registered}, the member of a running cluster for which this disk is registered, is an initial
-     * member that crashed before it created its WAL. It must still write the initial entries: with an empty log it could not
-     * become a candidate, and it may be the only one left that could. A member that has published its client URLs has had a
-     * WAL, so its disk was rolled back.
-     */
-    public boolean isUnfinishedBootstrap(Member registered, Incarnation running) {
-        var initialDisks = running.initialDisks();
-        return registered.getID() == self
-                && registered.getClientURLsCount() == 0
-                && initialDisks.keySet().equals(members)
-                && initialDisks.getOrDefault(self, 0L) == disk;
+        else if (proposal.equals(other.getProposalMap())) confirmedBy.add(other.getMemberId());
     }
 
     private void propose() {
@@ -93,25 +77,7 @@ public final class BootstrapProtocol {
     }
 
     /** Returns true once all initial members have confirmed the same proposal. Never reverts to false. */
-    public synchronized boolean isBootstrapped() {
+    boolean isBootstrapped() {
         return confirmedBy.equals(members);
-    }
-
-    /**
-     * Returns the incarnation of the new cluster.
-     *
-     * @param nowMillis epoch time at which the incarnation starts
-     * @throws IllegalStateException unless {@link #isBootstrapped}
-     */
-    public synchronized Incarnation incarnation(long nowMillis) {
-        if (!isBootstrapped()) throw new IllegalStateException("the cluster is not bootstrapped yet");
-        return Incarnation.bootstrapped(proposal, nowMillis);
-    }
-
-    /** Returns the IDs of the initial members that have not responded yet. */
-    public synchronized SortedSet<Long> missing() {
-        var missing = new TreeSet<>(members);
-        missing.removeAll(disks.keySet());
-        return missing;
     }
 }

@@ -1,8 +1,11 @@
 package io.actd.actors.bootstrap;
 
+import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterIncarnation;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -33,14 +36,50 @@ public record ClusterDescription(
         disks = Map.copyOf(disks);
     }
 
-    /** Creates a description from a member that reports neither disks nor an incarnation. */
-    public ClusterDescription(long id, String version, List<Member> members) {
-        this(id, version, members, Incarnation.UNKNOWN, Map.of());
+    /** Returns the description in a response that is ready. */
+    public static ClusterDescription of(ClusterInfoResponse response) {
+        return new ClusterDescription(
+                response.getClusterId(),
+                response.getClusterVersion(),
+                response.getMembersList(),
+                decode(response.getIncarnation()),
+                response.getDisksMap());
     }
 
-    /** Returns the incarnation ID, or the cluster ID if the describing member reports none. */
-    public long incarnationId() {
-        return incarnation.id() == 0 ? id : incarnation.id();
+    /** Returns a response that is ready, and has this description. */
+    public ClusterInfoResponse.Builder toResponse() {
+        return ClusterInfoResponse.newBuilder()
+                .setReady(true)
+                .setClusterId(id)
+                .setClusterVersion(version)
+                .addAllMembers(members)
+                .setIncarnation(encode(incarnation))
+                .putAllDisks(disks);
+    }
+
+    static Incarnation decode(ClusterIncarnation message) {
+        return new Incarnation(message.getId(), message.getSince(), message.getInitialDisksMap());
+    }
+
+    static ClusterIncarnation encode(Incarnation incarnation) {
+        return ClusterIncarnation.newBuilder()
+                .setId(incarnation.id())
+                .setSince(incarnation.sinceMillis())
+                .putAllInitialDisks(incarnation.initialDisks())
+                .build();
+    }
+
+    /** Returns the peer URLs of a member; empty if the cluster does not have it. */
+    List<String> peerUrlsOf(long memberId) {
+        return members.stream()
+                .filter(member -> member.getID() == memberId)
+                .flatMap(member -> member.getPeerURLsList().stream())
+                .toList();
+    }
+
+    /** Returns the effect that starts this member with an empty log, which the leader fills. */
+    StartProtocol.StartMember joinAs(Member self) {
+        return new StartProtocol.StartMember(self.getID(), id, MemberConfig.Start.JOIN, members, incarnation);
     }
 
     /** Classifies a disk for a member. A member with client URLs has served clients, so a new disk is not its first. */

@@ -1,98 +1,53 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.bootstrap.JoinMessage.DescribeRequest;
-import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
-import io.actd.actors.bootstrap.JoinMessage.Described;
-import io.actd.actors.bootstrap.JoinMessage.NotReady;
-import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.HashMap;
-import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the cluster's membership to any process, from applied state, as etcd does at {@code /members} on its peer
  * port (spec operations.md). A member that is still waiting for a quorum responds too, because it may need the
  * requesting process for that quorum.
  *
- * <p>Sender: the {@link ClusterInfoClient} of any process that reaches the peer port; requests are rare. The actor
- * is stateless. It is not restarted after a failure, and later requests then get no response.
+ * <p>Thread-safe; does not block.
  */
 public final class ClusterInfoService {
-    /** The name of this actor below {@code /system}. */
-    public static final String NAME = "actd-members";
-
     private ClusterInfoService() {}
 
     /**
-     * Creates the behavior.
+     * Builds a response from the member's current state. It has only the IDs of the cluster and its incarnation while the member cannot
+     * describe the membership yet.
      *
-     * @param bootstrapping supplies the response until the member's state is loaded
-     * @param opened supplies the member, or null until its state is loaded
-     * @param ready supplies the same member, or null until it serves clients
+     * @param caughtUp whether the member has applied everything that was committed before it started
      */
-    public static Behavior<DescribeRequest> create(
-            Supplier<DescribeResponse> bootstrapping,
-            Supplier<@Nullable MemberApi> opened,
-            Supplier<@Nullable MemberApi> ready) {
-        return Behaviors.receive((context, request) -> {
-            var member = opened.get();
-            var response = member == null
-                    ? bootstrapping.get()
-                    : response(
-                            member,
-                            ready.get(),
-                            request.subjectId(),
-                            request.replacement(),
-                            context.getSystem().uptime());
-            request.replyTo().tell(response);
-            if (member != null && request.replacement() != 0)
-                registerDisk(member, request.subjectId(), request.replacement());
-            return Behaviors.same();
-        });
+    public static ClusterInfoResponse.Builder describe(MemberApi member, boolean caughtUp, ClusterInfoRequest request) {
+        var table = member.state().members();
+        boolean current = caughtUp || needsPeers(member);
+        var cluster = cluster(member);
+        // While the applier replaces a member, the table may list it without its disk.
+        if (!current || cluster.members().stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
+            return ClusterInfoResponse.newBuilder()
+                    .setClusterId(cluster.id())
+                    .setIncarnation(ClusterDescription.encode(cluster.incarnation()));
+        return cluster.toResponse()
+                .setRemoved(table.wasRemoved(request.getAbout()))
+                .setReplacementRemoved(table.wasRemoved(request.getReplacement()))
+                .setHasLeader(member.status().hasLeader());
     }
 
-    /**
-     * Builds the response from the member's current state.
-     *
-     * @param opened the member; null until its state is loaded
-     * @param ready the same member; null until it serves clients
-     * @param subjectId ID of the member that the request is about; 0 if unknown
-     * @param replacement ID of the disk that is to replace that member's disk; 0 for none
-     * @param uptimeSeconds how long this member has been running
-     */
-    public static DescribeResponse response(
-            @Nullable MemberApi opened,
-            @Nullable MemberApi ready,
-            long subjectId,
-            long replacement,
-            long uptimeSeconds) {
-        if (opened == null) return NotReady.INSTANCE;
-        var member = ready == null && needsPeers(opened) ? opened : ready;
-        if (member == null)
-            return new Starting(opened.clusterId(), opened.disk().incarnation());
+    static ClusterDescription cluster(MemberApi member) {
         var table = member.state().members();
         var version = table.version();
         var incarnation = member.disk().incarnation();
         var members = table.all();
         var disks = new HashMap<>(incarnation.initialDisks());
         disks.putAll(table.disks());
-        // While the applier replaces a member, the table may list it without its disk.
-        if (members.stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
-            return new Starting(member.clusterId(), incarnation);
-        var cluster = new ClusterDescription(
+        return new ClusterDescription(
                 member.clusterId(), version == null ? "" : version.toString(), members, incarnation, disks);
-        return new Described(
-                cluster,
-                table.wasRemoved(subjectId),
-                table.wasRemoved(replacement),
-                member.status().hasLeader(),
-                uptimeSeconds);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoResponse;
@@ -19,7 +18,7 @@ import java.util.Set;
  * @param peerUrls this member's peer URLs
  * @param age age of the incarnation, by this member's clock
  */
-public record DuplicateBootstrapDetector(
+record DuplicateBootstrapDetector(
         long clusterId, Incarnation incarnation, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
     /** Peers that ran during the bootstrap make contact within seconds; the rest of this time allows for a partition. */
     static final Duration RECENT = Duration.ofMinutes(10);
@@ -34,19 +33,16 @@ public record DuplicateBootstrapDetector(
         LIVE_CLUSTER
     }
 
-    /**
-     * Returns false if the incarnation started with a restore or {@code --force-new-cluster}, or has gained a voter.
-     */
-    public boolean isPossible() {
-        return !voters.isEmpty() && incarnation.initialDisks().keySet().containsAll(voters);
-    }
-
-    /** Evaluates the response of a peer that is not a member of this member's cluster. */
-    public Evidence evidence(Described response) {
-        var other = response.cluster();
-        if (!isPossible() || other.id() != clusterId || other.incarnationId() == incarnation.id()) return Evidence.NONE;
-        if (other.members().stream().noneMatch(member -> isPredecessor(member, other))) return Evidence.NONE;
-        return liveness(response);
+    /** Evaluates the response of a process that is not a member of this member's cluster, with manual membership. */
+    public Evidence evidence(ClusterInfoResponse response) {
+        // Only an incarnation that was bootstrapped, and has not gained a voter since, can be a duplicate.
+        if (voters.isEmpty() || !incarnation.initialDisks().keySet().containsAll(voters) || !response.getReady())
+            return Evidence.NONE;
+        var other = ClusterDescription.of(response);
+        if (other.id() != clusterId || other.incarnation().id() == incarnation.id()) return Evidence.NONE;
+        return other.members().stream().anyMatch(member -> isPredecessor(member, other))
+                ? liveness(response)
+                : ifRecovered(other);
     }
 
     /**
@@ -55,23 +51,27 @@ public record DuplicateBootstrapDetector(
      * bootstrapped later stops.
      */
     public Evidence managedEvidence(ClusterInfoResponse response) {
-        if (incarnation.initialDisks().isEmpty() || !(JoinCodec.decode(response) instanceof Described described))
-            return Evidence.NONE;
-        var other = described.cluster();
+        if (incarnation.initialDisks().isEmpty() || !response.getReady()) return Evidence.NONE;
+        var other = ClusterDescription.of(response);
         // A restored or converted cluster does not have the ID that its flags would give it.
-        boolean same = other.id() == clusterId || NamedBootstrap.clusterId(response.getFlags()) == clusterId;
+        boolean same = other.id() == clusterId || Bootstrap.clusterId(response.getFlags()) == clusterId;
         long since = other.incarnation().sinceMillis();
-        boolean older = other.incarnationId() != incarnation.id() && since != 0 && since < incarnation.sinceMillis();
-        if (!same || !older) return Evidence.NONE;
+        if (!same || other.incarnation().id() == incarnation.id()) return Evidence.NONE;
+        if (since == 0 || since >= incarnation.sinceMillis()) return ifRecovered(other);
         // Disks left over from a deleted installation can elect a leader too, but they were not running when this
         // cluster began.
-        boolean revived = age.compareTo(RECENT) >= 0 && described.uptimeSeconds() < age.toSeconds();
-        return revived ? Evidence.STALE_PEER : liveness(described);
+        boolean revived = age.compareTo(RECENT) >= 0 && response.getUptimeSeconds() < age.toSeconds();
+        return revived ? Evidence.STALE_PEER : liveness(response);
     }
 
-    private Evidence liveness(Described response) {
-        boolean ranDuringBootstrap = age.compareTo(RECENT) < 0 && response.uptimeSeconds() > age.toSeconds();
-        return response.hasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
+    /** The survivor of a recovery may have been started after the empty members, but it has the older data. */
+    private static Evidence ifRecovered(ClusterDescription other) {
+        return other.incarnation().isRecovered() ? Evidence.STALE_PEER : Evidence.NONE;
+    }
+
+    private Evidence liveness(ClusterInfoResponse response) {
+        boolean ranDuringBootstrap = age.compareTo(RECENT) < 0 && response.getUptimeSeconds() > age.toSeconds();
+        return response.getHasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
     }
 
     /** A newer incarnation that merely added this member's URLs, and in which it never ran, has no claim to them. */

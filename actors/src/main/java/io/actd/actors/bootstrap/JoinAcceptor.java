@@ -8,8 +8,6 @@ import io.actd.persistence.state.cluster.ManagedCommands;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.join.ClusterInfoRequest;
-import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.join.JoinRejection;
 import io.actd.protocol.join.JoinRejection.Kind;
 import io.actd.protocol.join.JoinRequest;
@@ -22,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The sender repeats its request until the cluster's description shows the change. Thread-safe; does not block.
  */
 public final class JoinAcceptor {
-    private static final int MAX_URLS = 8;
+    static final int MAX_URLS = 8;
     private static final Pattern NAME = Pattern.compile("[^\\p{C}\\s,]{1," + ManagedCommands.MAX_NAME_LENGTH + "}");
     private static final Pattern URL = Pattern.compile("(http|unix)s?://[^\\p{C},]{1,300}");
 
@@ -63,24 +60,24 @@ public final class JoinAcceptor {
             return "a member's name has 1 to " + ManagedCommands.MAX_NAME_LENGTH
                     + " characters, without spaces and commas";
         var urls = process.getPeerUrlsList();
-        return urls.isEmpty() || urls.size() > MAX_URLS || !urls.stream().allMatch(URL.asMatchPredicate())
+        return urls.isEmpty() || urls.size() > MAX_URLS || !urls.stream().allMatch(JoinAcceptor::isUrl)
                 ? "a member has 1 to " + MAX_URLS + " peer URLs of at most 300 characters"
                 : null;
     }
 
+    static boolean isUrl(String text) {
+        return URL.matcher(text).matches();
+    }
+
     /**
-     * Acts on the request, and returns the complete response.
+     * Acts on the request if the member is the leader. Returns null unless it rejects the request.
      *
-     * @param description the response of the {@link ClusterInfoService}
-     * @param member null until it serves clients
+     * @param member the member of this process, which must have caught up
      */
-    public synchronized ClusterInfoResponse respond(
-            ClusterInfoRequest request, ClusterInfoResponse description, @Nullable MemberApi member) {
-        var response = description.toBuilder().setFlags(flags);
-        if (!request.hasJoin() || member == null || !member.status().isLeader() || proposing) return response.build();
-        var rejection = handle(request.getJoin(), member);
-        if (rejection != null) response.setRejection(rejection);
-        return response.build();
+    public synchronized @Nullable JoinRejection onRequest(JoinRequest request, MemberApi member) {
+        // A member of release 0.2.0 sends a request without a disk when it has moved. It records its URLs once it is
+        // upgraded.
+        return member.status().isLeader() && !proposing && request.getDisk() != 0 ? handle(request, member) : null;
     }
 
     private @Nullable JoinRejection handle(JoinRequest request, MemberApi leader) {
@@ -90,13 +87,27 @@ public final class JoinAcceptor {
         var invalid = check(request.getFlags());
         if (invalid != null) return reject(Kind.PERMANENT, invalid);
         changedNanos.values().removeIf(nanos -> clock.nanoTime() - nanos >= connectNanos);
-        if (request.getDisk() == 0) return move(request, leader);
         var table = leader.state().members();
         if (table.disks().containsValue(request.getDisk())) return null;
         if (table.wasRemoved(request.getDisk()) || table.find(request.getDisk()) != null)
             return reject(Kind.DISK_USED, "this disk belonged to a member that was removed");
         var unfit = checkFlags(request.getFlags(), table);
-        return unfit != null ? unfit : join(request.getFlags(), request.getDisk(), leader);
+        if (unfit != null) return unfit;
+        for (var other : table.all()) {
+            if (isConnected(other, leader)
+                    && !Collections.disjoint(other.getPeerURLsList(), request.getUnreachedUrlsList()))
+                return rejectAsConnected(other);
+        }
+        var reached = new ArrayList<>(request.getFlags().getPeerUrlsList());
+        reached.removeAll(request.getUnreachedUrlsList());
+        if (reached.isEmpty()) return reject(Kind.TEMPORARY, "no other member has reached this one at its peer URLs");
+        return join(
+                request.getFlags().toBuilder()
+                        .clearPeerUrls()
+                        .addAllPeerUrls(reached)
+                        .build(),
+                request.getDisk(),
+                leader);
     }
 
     private static @Nullable JoinRejection checkFlags(ProcessFlags sender, ClusterTable table) {
@@ -134,6 +145,7 @@ public final class JoinAcceptor {
         return "--voters=" + voters + (leaderZone.isEmpty() ? "" : " --leader-zone=" + leaderZone);
     }
 
+    /** @param sender its flags, with only the peer URLs at which it was reached */
     private @Nullable JoinRejection join(ProcessFlags sender, long disk, MemberApi leader) {
         var table = leader.state().members();
         var predecessors = table.all().stream()
@@ -141,6 +153,9 @@ public final class JoinAcceptor {
                 .sorted(Comparator.comparing(other -> !other.getName().equals(sender.getName())))
                 .toList();
         for (var other : predecessors) {
+            // The sender was reached at this URL, so a member with another name that is still connected has moved.
+            if (!other.getName().equals(sender.getName()) && isConnected(other, leader))
+                return releaseUrls(other, sender, leader);
             var alive = checkGone(other, leader);
             if (alive != null) return alive;
         }
@@ -182,33 +197,23 @@ public final class JoinAcceptor {
         return propose(leader, new MemberChange.Join(replica, lostId, clock.epochMillis()));
     }
 
-    private @Nullable JoinRejection move(JoinRequest request, MemberApi leader) {
-        var sender = request.getFlags();
-        var table = leader.state().members();
-        var moved = table.find(request.getMemberId());
-        if (moved == null
-                || changedNanos.containsKey(moved.getID())
-                || Set.copyOf(moved.getPeerURLsList()).equals(Set.copyOf(sender.getPeerUrlsList()))) return null;
-        var alive = request.getHasLeader() ? null : checkGone(moved, leader);
-        if (alive != null) return alive;
-        for (var other : table.all()) {
-            if (other.getID() == moved.getID() || !sharesUrl(other, sender)) continue;
-            alive = checkGone(other, leader);
-            return alive != null ? alive : releaseUrls(other, sender, leader);
-        }
-        return propose(leader, new MemberChange.Update(moved.getID(), sender.getPeerUrlsList()));
-    }
-
     private @Nullable JoinRejection checkGone(Member other, MemberApi leader) {
-        if (other.getID() == leader.memberId() || leader.connections().isConnected(other.getID()))
-            return reject(Kind.CONNECTED, describe(other) + " is connected, and has the same name or peer URL");
+        if (isConnected(other, leader)) return rejectAsConnected(other);
         if (leader.connections().disconnects(other.getID()) > 0) return null;
         return clock.nanoTime() - changedNanos.getOrDefault(other.getID(), startNanos) < connectNanos
                 ? reject(Kind.TEMPORARY, describe(other) + " has the same name or peer URL, and may still connect")
                 : null;
     }
 
-    /** Takes the sender's URLs from a disconnected member, which reports its new ones if it returns. */
+    private static boolean isConnected(Member other, MemberApi leader) {
+        return other.getID() == leader.memberId() || leader.connections().isConnected(other.getID());
+    }
+
+    private static JoinRejection rejectAsConnected(Member other) {
+        return reject(Kind.CONNECTED, describe(other) + " is connected, and has the same name or peer URL");
+    }
+
+    /** Takes the sender's URLs from a member that no longer has them. That member records its new ones itself. */
     private @Nullable JoinRejection releaseUrls(Member other, ProcessFlags sender, MemberApi leader) {
         var remaining = new ArrayList<>(other.getPeerURLsList());
         remaining.removeAll(sender.getPeerUrlsList());

@@ -1,11 +1,11 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.persistence.state.cluster.MemberIds;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -17,10 +17,8 @@ import java.util.stream.Collectors;
  * peer has another incarnation. An incarnation without a leader must meet two more conditions: every peer that accepts
  * connections has responded, and no peer had another incarnation when it last responded. An incarnation with a leader
  * already has its majority, so a hung peer does not block it.
- *
- * <p>Thread-safe.
  */
-public final class PeerIncarnations {
+final class PeerIncarnations {
     private enum Status {
         /** The first request, or the first since the peer was unreachable, is still running. */
         PENDING,
@@ -33,40 +31,29 @@ public final class PeerIncarnations {
         Status status = Status.PENDING;
         /** Incarnation ID in its last response; 0 for none. */
         long incarnation;
-
-        String error = "no response yet";
     }
 
+    private final Supplier<List<String>> addresses;
     private final Map<String, Peer> peers = new TreeMap<>();
 
-    /**
-     * Starts with all peers pending.
-     *
-     * @param peerUrls one URL for each peer; the other methods throw {@link IllegalArgumentException} for any other URL
-     */
-    public PeerIncarnations(Collection<String> peerUrls) {
-        peerUrls.forEach(url -> peers.put(url, new Peer()));
-    }
-
-    /** Replaces the set of peers. New ones are pending. */
-    synchronized void setPeers(Set<String> peerUrls) {
-        peers.keySet().retainAll(peerUrls);
-        peerUrls.forEach(url -> peers.putIfAbsent(url, new Peer()));
+    /** @param addresses supplies the current addresses of the peers; a new one is pending */
+    PeerIncarnations(Supplier<List<String>> addresses) {
+        this.addresses = addresses;
     }
 
     /** Records that no connection to the peer could be opened. */
-    public synchronized void onUnreachable(String url, String error) {
-        recordFailure(url, Status.UNREACHABLE, error);
+    void onUnreachable(String address) {
+        peer(address).status = Status.UNREACHABLE;
     }
 
     /** Records that the peer accepted a connection and that a request is being sent. */
-    public synchronized void onConnected(String url) {
-        if (peer(url).status == Status.UNREACHABLE) recordFailure(url, Status.PENDING, "no response yet");
+    void onConnected(String address) {
+        if (peer(address).status == Status.UNREACHABLE) peer(address).status = Status.PENDING;
     }
 
     /** Records that the peer accepted a connection but did not respond in time. */
-    public synchronized void onTimeout(String url, String error) {
-        recordFailure(url, Status.TIMED_OUT, error);
+    void onTimeout(String address) {
+        peer(address).status = Status.TIMED_OUT;
     }
 
     /**
@@ -74,25 +61,25 @@ public final class PeerIncarnations {
      *
      * @param incarnation the peer's incarnation ID; 0 if it has no WAL or belongs to an unrelated cluster
      */
-    public synchronized void onResponse(String url, long incarnation) {
-        peer(url).status = Status.RESPONDED;
-        peer(url).incarnation = incarnation;
+    void onResponse(String address, long incarnation) {
+        peer(address).status = Status.RESPONDED;
+        peer(address).incarnation = incarnation;
     }
 
-    private void recordFailure(String url, Status status, String error) {
-        peer(url).status = status;
-        peer(url).error = error;
+    private Peer peer(String address) {
+        return peers.computeIfAbsent(address, absent -> new Peer());
     }
 
-    private Peer peer(String url) {
-        var peer = peers.get(url);
-        if (peer == null) throw new IllegalArgumentException(url + " is not a peer");
-        return peer;
+    private Map<String, Peer> current() {
+        var current = addresses.get();
+        peers.keySet().retainAll(Set.copyOf(current));
+        current.forEach(this::peer);
+        return peers;
     }
 
     /** Returns whether the member may now join this incarnation, or register its disk there. */
-    public synchronized boolean mayJoin(long incarnation, boolean hasLeader) {
-        return peers.values().stream().allMatch(peer -> {
+    boolean mayJoin(long incarnation, boolean hasLeader) {
+        return current().values().stream().allMatch(peer -> {
             boolean agrees = peer.incarnation == 0 || peer.incarnation == incarnation;
             return switch (peer.status) {
                 case PENDING -> false;
@@ -106,8 +93,8 @@ public final class PeerIncarnations {
     /**
      * Returns, for each reported incarnation, a text with its hexadecimal ID and the URLs of the peers that have it.
      */
-    public synchronized List<String> incarnations() {
-        return peers.entrySet().stream()
+    List<String> incarnations() {
+        return current().entrySet().stream()
                 .filter(peer -> peer.getValue().incarnation != 0)
                 .collect(Collectors.groupingBy(
                         peer -> peer.getValue().incarnation,
@@ -116,14 +103,6 @@ public final class PeerIncarnations {
                 .entrySet()
                 .stream()
                 .map(urls -> "incarnation " + MemberIds.hex(urls.getKey()) + " at " + urls.getValue())
-                .toList();
-    }
-
-    /** Returns a text {@code URL: error} for each peer that does not respond. */
-    public synchronized List<String> errors() {
-        return peers.entrySet().stream()
-                .filter(peer -> peer.getValue().status != Status.RESPONDED)
-                .map(peer -> peer.getKey() + ": " + peer.getValue().error)
                 .toList();
     }
 }

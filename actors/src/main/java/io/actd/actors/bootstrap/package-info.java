@@ -1,14 +1,16 @@
 /**
- * Bootstraps a cluster, and lets a process learn about a cluster that it has not joined yet or was removed from. The
- * process queries a member by peer URL, on a new connection for each request, and the member responds from applied
- * state.
+ * The start protocol, with which a process becomes a member and finds its peers (ADR 8).
+ *
+ * <p>{@link io.actd.actors.bootstrap.StartProtocol} is a state machine without I/O. {@link io.actd.actors.bootstrap.StartDriver} feeds
+ * it events and executes its effects, in a real process and in the simulation alike.
  *
  * <pre>
- *   ClusterInfoClient ── DescribeRequest ──▶ ClusterInfoService (one on each member)
- *                          ◀── DescribeResponse ─
+ *   no WAL ──▶ Joining ── bootstraps or is accepted ──▶ Running ◀── WAL
+ *                 │                                        │
+ *                 └──── ClusterInfoRequest to each address ┴──▶ StartDriver of another process
+ *                                                                 ├─ ClusterInfoService describes its cluster
+ *                                                                 └─ JoinAcceptor adds a replica
  * </pre>
- *
- * <p>Called by {@code node} when a process starts.
  */
 @NullMarked
 package io.actd.actors.bootstrap;

@@ -119,7 +119,7 @@ final class MemberActors {
                 RaftNode.create(raftNodeDependencies()),
                 "raft-node",
                 DispatcherSelector.fromConfig("actd.raft-dispatcher"));
-        var statuses = new StatusExchange(facade, config.reconfiguration(), peers, context.getSystem());
+        var statuses = new StatusExchange(facade, config, peers, context.getSystem());
         var reports = new ReportExchange(
                 facade,
                 facade.events().history(),
@@ -127,7 +127,8 @@ final class MemberActors {
                 peers,
                 config.electionTimeout(),
                 context.getSystem());
-        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder, statuses, reports));
+        facade.attach(new MemberFacade.ActorRefs(
+                raftNode, watchHub, lessor, flusher, forwarder, statuses, reports, peerList));
         this.corruptionChecker = context.spawn(
                 Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
                 "corruption-checker",

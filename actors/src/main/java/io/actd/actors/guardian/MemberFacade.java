@@ -19,8 +19,10 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.membership.PeerListUpdater;
 import io.actd.actors.membership.ReconfigurationChecks;
 import io.actd.actors.membership.StatusExchange;
+import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.watch.WatchHub;
@@ -76,7 +78,8 @@ final class MemberFacade implements MemberApi {
             ActorRef<StoreFlusher.Command> flusher,
             ActorRef<LeaderForwarder.Command> forwarder,
             StatusExchange statuses,
-            ReportExchange reports) {}
+            ReportExchange reports,
+            PeerListUpdater peerList) {}
 
     private final long memberId;
     private final long clusterId;
@@ -101,6 +104,7 @@ final class MemberFacade implements MemberApi {
     private volatile @Nullable ActorRefs actors;
     private volatile Reachability reachability = Reachability.NONE;
     private volatile @Nullable SpaceShortage shortage;
+    private volatile String notReadyReason = "";
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
@@ -162,6 +166,21 @@ final class MemberFacade implements MemberApi {
     @Override
     public @Nullable SpaceShortage shortage() {
         return shortage;
+    }
+
+    @Override
+    public String notReadyReason() {
+        return notReadyReason;
+    }
+
+    @Override
+    public void setNotReadyReason(String reason) {
+        notReadyReason = reason;
+    }
+
+    @Override
+    public void introduce(PeerAddress found) {
+        actors().peerList().onFound(found);
     }
 
     @Override

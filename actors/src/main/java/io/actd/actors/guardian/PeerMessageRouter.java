@@ -80,8 +80,7 @@ final class PeerMessageRouter implements PeerListener {
                 to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> {
                 if (alive.version() != null) connections.recordVersion(alive.from(), alive.version());
-                if (!alive.peerUrls().isEmpty())
-                    to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
+                to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
             }
             case PeerMessage.StatusRequest request -> to.statuses().onRequest(request);
             case PeerMessage.StatusResponse response -> to.statuses().onResponse(response);

@@ -1,5 +1,6 @@
 package io.actd.actors.history;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ReadApi;
@@ -23,7 +24,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * share one request to each peer, and its result for half a second. Thread-safe.
  */
 public final class ReportExchange {
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration REUSE = Duration.ofMillis(500);
 
     /** One slow round trip may be due to a garbage collection, so it is repeated. */
@@ -77,7 +78,7 @@ public final class ReportExchange {
         }
     }
 
-    /** Asks a member, which may be this one, and adds its samples and events to the history. Completes within about three seconds. */
+    /** Asks a member, which may be this one, and adds its samples and events to the history. Each of three attempts waits for an election timeout, and at least a second. */
     public CompletionStage<Observation> observe(long id) {
         if (id != member.memberId() && !canAsk(id)) return CompletableFuture.completedStage(Observation.NONE);
         var result = new CompletableFuture<Observation>();
@@ -126,7 +127,8 @@ public final class ReportExchange {
         var request = new Request(peer, requestIds.incrementAndGet());
         var response = new CompletableFuture<MemberReport>();
         pending.put(request, response);
-        after(TIMEOUT, () -> complete(request, MemberReport.getDefaultInstance()));
+        var timeout = Comparators.max(MIN_TIMEOUT, electionTimeout);
+        after(timeout, () -> complete(request, MemberReport.getDefaultInstance()));
         long sentMillis = history.monotonicMillis();
         long sentUnixMillis = clock.epochMillis();
         peers.send(new PeerMessage.ReportRequest(
@@ -135,7 +137,7 @@ public final class ReportExchange {
                 request.id,
                 positions.getOrDefault(peer, HistoryPosition.getDefaultInstance())));
         return response.thenApply(report -> {
-            if (!report.hasPosition()) return new Observation(report, TIMEOUT.toMillis(), 0);
+            if (!report.hasPosition()) return new Observation(report, timeout.toMillis(), 0);
             long roundTrip = history.monotonicMillis() - sentMillis;
             history.addReport(peer, report, offset(report.getMonotonicMillis(), sentMillis, roundTrip));
             positions.put(peer, report.getPosition());

@@ -4,6 +4,7 @@ import io.actd.actors.managed.MemberView.Flag;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.membership.StatusExchange;
 import io.actd.persistence.environment.Clock;
+import io.actd.persistence.state.cluster.ManagedTable;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MembershipEvent;
@@ -122,6 +123,7 @@ final class MemberTracker {
         if (status.getStopping()) flags.add(Flag.STOPPING);
         if (status.getAwaitsHandover()) flags.add(Flag.WAITING_TO_STOP);
         if (managed.getDrainedList().contains(name)) flags.add(Flag.DRAINING);
+        if (ManagedTable.replacesLostDisk(managed, id)) flags.add(Flag.REPLACES_LOST_DISK);
         if (member.reachability().isReachable(id)) flags.add(Flag.REACHABLE);
         if (member.reachability().isOutdated(id)) flags.add(Flag.OUTDATED);
         return new MemberView(

@@ -26,6 +26,8 @@ record MemberView(long id, String name, String zone, Set<Flag> flags, Duration s
         /** It keeps running until votes have moved. Any other stopping member may exit at any moment. */
         WAITING_TO_STOP,
         DRAINING,
+        /** It has joined in place of a member whose disk was lost, and has not had a vote since. */
+        REPLACES_LOST_DISK,
         /** Pekko Cluster knows it, and no node reports it as unreachable. This is only advice. */
         REACHABLE,
         /** According to Pekko Cluster, it runs an older version than another member. This is only advice. */

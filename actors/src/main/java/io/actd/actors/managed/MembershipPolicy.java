@@ -6,6 +6,7 @@ import static io.actd.actors.managed.MemberView.Flag.DRAINING;
 import static io.actd.actors.managed.MemberView.Flag.KNOWS_MEMBERSHIP;
 import static io.actd.actors.managed.MemberView.Flag.OUTDATED;
 import static io.actd.actors.managed.MemberView.Flag.REACHABLE;
+import static io.actd.actors.managed.MemberView.Flag.REPLACES_LOST_DISK;
 import static io.actd.actors.managed.MemberView.Flag.RESPONDING;
 import static io.actd.actors.managed.MemberView.Flag.STOPPING;
 import static io.actd.actors.managed.MemberView.Flag.WAITING_TO_STOP;
@@ -64,7 +65,7 @@ final class MembershipPolicy {
 
     private Optional<Decision> decide() {
         if (!hasQuorum(voters, voter -> voter.is(RESPONDING))) return Optional.empty();
-        if (settings.getPaused()) return view.movingFrom() == 0 ? Optional.empty() : restoreVoterCount();
+        if (settings.getPaused()) return view.movingFrom() == 0 ? restoreLostVote() : restoreVoterCount();
         return restoreVoterCount()
                 .or(this::replaceSilentVoter)
                 .or(this::replaceLeavingVoter)
@@ -105,6 +106,15 @@ final class MembershipPolicy {
             return transfer(voter -> true, Cause.VOTER_COUNT, surplus.name() + " is to give up its vote");
         var reason = surplus.id() == view.movingFrom() ? "another member has taken its vote" : count;
         return Optional.of(new Decision(Action.DEMOTE, surplus, Cause.VOTER_COUNT, reason, 0));
+    }
+
+    /** A wiped voter joins as a replica. Without its vote, the next step of a rollout would cost the quorum, so this is done even while paused. */
+    private Optional<Decision> restoreLostVote() {
+        return standbys.stream()
+                .filter(standby -> standby.is(REPLACES_LOST_DISK) && voters.size() < settings.getVoters())
+                .min(BY_NAME)
+                .map(standby ->
+                        new Decision(Action.PROMOTE, standby, Cause.VOTER_COUNT, "it has replaced a lost disk", 0));
     }
 
     private Optional<Decision> replaceSilentVoter() {

@@ -9,6 +9,7 @@ import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.history.EventRecorder;
 import io.actd.actors.history.ReportExchange;
+import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
@@ -67,7 +68,7 @@ public interface MemberApi extends ProposalApi, ReadApi {
 
     /**
      * Asks a member, which may be this one, for its status. The stage never fails. If the member is not
-     * connected or does not respond within half a second, the result has only {@code reachable}. It never has {@code member}.
+     * connected or does not respond within an election timeout, the result has only {@code reachable}. It never has {@code member}.
      */
     CompletionStage<MemberStatus> statusOf(long memberId);
 
@@ -93,6 +94,12 @@ public interface MemberApi extends ProposalApi, ReadApi {
     default Reachability reachability() {
         return Reachability.NONE;
     }
+
+    /** Makes the peer transport dial a member also at these addresses, at which that member has responded. */
+    default void introduce(PeerAddress found) {}
+
+    /** Sets the result of {@link #notReadyReason}. */
+    default void setNotReadyReason(String reason) {}
 
     /** Returns the hub, which expects a {@link WatchHub.Open} for each new Watch RPC. */
     ActorRef<WatchHub.Command> watchHub();

@@ -56,10 +56,7 @@ public final class PeerListUpdater implements Runnable {
         for (var member : known) {
             ids.add(member.getID());
             if (member.getID() == self) ownPeerUrls = member.getPeerURLsList();
-            // An update may have removed all its URLs (spec M-9), which makes it unreachable.
-            if (member.getPeerURLsCount() > 0) {
-                addresses.add(new PeerAddress(member.getID(), member.getPeerURLsList()));
-            }
+            addresses.add(new PeerAddress(member.getID(), member.getPeerURLsList()));
         }
         peers.members(addresses);
         connections.retain(ids);
@@ -72,6 +69,11 @@ public final class PeerListUpdater implements Runnable {
      */
     public void introduce(PeerAddress sender) {
         if (isUnknown(sender.memberId())) peers.introduce(sender);
+    }
+
+    /** Passes the addresses at which a member has responded to the transport, unless it was removed. Called on any thread. */
+    public void onFound(PeerAddress found) {
+        if (!state.members().wasRemoved(found.memberId())) peers.introduce(found);
     }
 
     private boolean isUnknown(long id) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -19,21 +20,25 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * cluster, its age would look like lag. Concurrent callers share one request to each peer. Thread-safe.
  */
 public final class StatusExchange {
-    private static final Duration TIMEOUT = Duration.ofMillis(500);
+    private record Request(long id, CompletableFuture<MemberStatus> response) {}
 
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
     private final PeerTransport peers;
     private final ActorSystem<?> system;
-    private final ConcurrentHashMap<Long, CompletableFuture<MemberStatus>> pending = new ConcurrentHashMap<>();
+    private final Duration timeout;
+    private final AtomicLong requestIds;
+    private final ConcurrentHashMap<Long, Request> pending = new ConcurrentHashMap<>();
     private volatile boolean stopping;
     private volatile boolean awaitsHandover;
 
     /** Creates an exchange whose timeouts and callbacks run in {@code system}. */
-    public StatusExchange(
-            MemberApi member, MemberConfig.Reconfiguration config, PeerTransport peers, ActorSystem<?> system) {
+    public StatusExchange(MemberApi member, MemberConfig config, PeerTransport peers, ActorSystem<?> system) {
         this.member = member;
-        this.config = config;
+        this.config = config.reconfiguration();
+        this.timeout = config.electionTimeout(); // operators set it well above the round-trip time
+        // A response to an earlier process must not match.
+        this.requestIds = new AtomicLong(member.state().current().clock().nanoTime());
         this.peers = peers;
         this.system = system;
     }
@@ -43,27 +48,29 @@ public final class StatusExchange {
         if (id == member.memberId()) return CompletableFuture.completedStage(reported(ownStatus()));
         if (!member.connections().isConnected(id) || !member.state().members().allows(Feature.EXTENSIONS))
             return CompletableFuture.completedStage(unknown(id));
-        var response = new CompletableFuture<MemberStatus>();
-        var earlier = pending.putIfAbsent(id, response);
-        if (earlier != null) return earlier;
+        var request = new Request(requestIds.incrementAndGet(), new CompletableFuture<>());
+        var earlier = pending.putIfAbsent(id, request);
+        if (earlier != null) return earlier.response();
         Runnable giveUp = () -> {
-            if (pending.remove(id, response)) response.complete(unknown(id));
+            if (pending.remove(id, request)) request.response().complete(unknown(id));
         };
-        system.scheduler().scheduleOnce(TIMEOUT, giveUp, system.executionContext());
-        peers.send(new PeerMessage.StatusRequest(member.memberId(), id));
-        return response;
+        system.scheduler().scheduleOnce(timeout, giveUp, system.executionContext());
+        peers.send(new PeerMessage.StatusRequest(member.memberId(), id, request.id()));
+        return request.response();
     }
 
     /** Sends this member's status to the requesting peer. */
     public void onRequest(PeerMessage.StatusRequest request) {
-        peers.send(new PeerMessage.StatusResponse(member.memberId(), request.from(), ownStatus()));
+        peers.send(new PeerMessage.StatusResponse(member.memberId(), request.from(), request.id(), ownStatus()));
     }
 
-    /** Completes the pending request to that peer, if there is one. */
+    /** Completes the request that the response belongs to, unless that has timed out. */
     public void onResponse(PeerMessage.StatusResponse response) {
-        var waiting = pending.remove(response.from());
+        var request = pending.get(response.from());
+        if (request == null || (response.id() != request.id() && response.id() != 0)) return;
+        if (!pending.remove(response.from(), request)) return;
         // Not on this thread, which delivers the messages of Raft too.
-        if (waiting != null) system.executionContext().execute(() -> waiting.complete(reported(response.status())));
+        system.executionContext().execute(() -> request.response().complete(reported(response.status())));
     }
 
     /** Returns whether the member has supplied this status itself. */

@@ -81,9 +81,10 @@ final class MessageCodec {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
                 if (m.version() != null) alive.setVersion(m.version().toString());
             }
-            case PeerMessage.StatusRequest m -> out.setStatusRequest(EMPTY);
+            case PeerMessage.StatusRequest m -> out.getStatusRequestBuilder().setId(m.id());
             case PeerMessage.StatusResponse m ->
                 out.getStatusResponseBuilder()
+                        .setId(m.id())
                         .setVersion(m.status().getVersion())
                         .setAppliedIndex(m.status().getAppliedIndex())
                         .setZone(m.status().getZone())
@@ -275,7 +276,8 @@ final class MessageCodec {
                 var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
                 yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList());
             }
-            case STATUS_REQUEST -> new PeerMessage.StatusRequest(from, to);
+            case STATUS_REQUEST ->
+                new PeerMessage.StatusRequest(from, to, in.getStatusRequest().getId());
             case STATUS_RESPONSE -> {
                 var m = in.getStatusResponse();
                 var status = MemberStatus.newBuilder()
@@ -286,7 +288,7 @@ final class MessageCodec {
                         .setAwaitsHandover(m.getAwaitsHandover())
                         .setProblem(m.getProblem())
                         .setManaged(m.getManaged());
-                yield new PeerMessage.StatusResponse(from, to, status.build());
+                yield new PeerMessage.StatusResponse(from, to, m.getId(), status.build());
             }
             case LEAVING -> new PeerMessage.Leaving(from, to, in.getLeaving().getEventsList());
             case REPORT_REQUEST ->

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends this member's messages to one peer, on a {@link StreamChannel} and a {@link PipelineChannel} (ADR 15).
  *
- * <p>It dials the peer's URLs round-robin, and also uses the connections that the peer dials. So two members can
- * communicate as long as one of them can reach the other. All connections must lead to the same process; the process at
- * the peer's URLs has precedence.
+ * <p>It dials round-robin: the peer's URLs from the membership, and the addresses at which the peer was found. It also uses the
+ * connections that the peer dials. So two members can communicate as long as one of them can reach the other. All connections must
+ * lead to the same process; the process at the URLs from the membership has precedence.
  *
  * <p>Without a connection, messages are queued until the next dial attempt fails. They are then reported as unsent,
  * like those that overflow a channel. On failure: resumed, which loses one message.
@@ -40,6 +40,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     record SetUrls(List<PeerUrl> urls) implements Command {}
 
+    /** The peer has responded at these addresses, which the membership may lack. */
+    record SetFoundUrls(List<PeerUrl> urls) implements Command {}
+
     /** The peer has dialed this member. */
     record Accepted(PeerConnection connection) implements Command {}
 
@@ -48,7 +51,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private record Dial(ChannelType type) implements Command {}
 
-    private record Dialed(PeerConnection connection) implements Command {}
+    private record Dialed(PeerUrl url, PeerConnection connection) implements Command {}
 
     private record DialFailed(ChannelType type, String error) implements Command {}
 
@@ -73,6 +76,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private final StreamChannel stream;
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
     private List<PeerUrl> urls;
+    private List<PeerUrl> foundUrls = List.of();
     private long lostReportedNanos;
 
     private Peer(
@@ -100,9 +104,10 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         switch (command) {
             case Send(PeerMessage message) -> split(message).forEach(this::onSend);
             case SetUrls(List<PeerUrl> changed) -> onSetUrls(changed);
+            case SetFoundUrls(List<PeerUrl> found) -> foundUrls = found;
             case Accepted(PeerConnection connection) -> onAccepted(connection);
             case Dial(ChannelType type) -> onDial(type);
-            case Dialed(PeerConnection connection) -> add(connection);
+            case Dialed(PeerUrl url, PeerConnection connection) -> onDialed(url, connection);
             case DialFailed(ChannelType type, String error) -> onDialFailed(type, error);
             case Closed(PeerConnection connection) -> onClosed(connection);
             case Stop(CompletableFuture<Void> stopped) -> {
@@ -141,16 +146,29 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private void onSetUrls(List<PeerUrl> changed) {
         urls = changed;
         for (var attempt : attempts.values())
-            if (!urls.contains(attempt.url())) attempt.abort("its peer URLs have changed");
+            if (!dialTargets().contains(attempt.url())) attempt.abort("its peer URLs have changed");
+    }
+
+    private List<PeerUrl> dialTargets() {
+        return Stream.concat(urls.stream(), foundUrls.stream()).distinct().toList();
+    }
+
+    /** Closes the connection, and returns true, if a different process with the peer's ID is connected and alive. */
+    private boolean rejectSecondProcess(PeerConnection connection) {
+        boolean second = connections()
+                .anyMatch(other ->
+                        isOtherProcess(other, connection) && other.isOpen() && other.silentNanos() < STALE_NANOS);
+        if (second) connection.close("another process is connected with this member ID");
+        return second;
+    }
+
+    private void onDialed(PeerUrl url, PeerConnection connection) {
+        if (!urls.contains(url) && rejectSecondProcess(connection)) redial(connection.type);
+        else add(connection);
     }
 
     private void onAccepted(PeerConnection connection) {
-        if (connections()
-                .anyMatch(other ->
-                        isOtherProcess(other, connection) && other.isOpen() && other.silentNanos() < STALE_NANOS)) {
-            connection.close("another process is connected with this member ID");
-            return;
-        }
+        if (rejectSecondProcess(connection)) return;
         var attempt = attempts.get(connection.type);
         for (var older : channel(connection.type).connections()) {
             if (attempt == null || older != attempt.connection()) older.close("the peer has dialed again");
@@ -160,19 +178,20 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     private void onDial(ChannelType type) {
-        if (urls.isEmpty()) {
+        var targets = dialTargets();
+        if (targets.isEmpty()) {
             onDialFailed(type, "it has no valid peer URL");
             return;
         }
         var last = attempts.get(type);
-        var url = urls.get(last == null ? 0 : (urls.indexOf(last.url()) + 1) % urls.size());
+        var url = targets.get(last == null ? 0 : (targets.indexOf(last.url()) + 1) % targets.size());
         var result = transport.dial(id, url, type);
         attempts.put(type, new Attempt(url, result));
         getContext()
                 .pipeToSelf(
                         result,
                         (connection, error) -> error == null
-                                ? new Dialed(connection)
+                                ? new Dialed(url, connection)
                                 : new DialFailed(type, url + ": " + PeerIo.describe(error)));
     }
 

@@ -6,13 +6,13 @@ import java.util.List;
  * Where a member can be reached.
  *
  * @param memberId not 0
- * @param peerUrls its advertised peer URLs, at least one
+ * @param peerUrls the URLs to dial; if there are none, the member can only dial in
  */
 public record PeerAddress(long memberId, List<String> peerUrls) {
-    /** Copies the URLs; throws {@link IllegalArgumentException} for ID 0 or an empty list. */
+    /** Copies the URLs; throws {@link IllegalArgumentException} for ID 0. */
     public PeerAddress {
         peerUrls = List.copyOf(peerUrls);
-        if (memberId == 0 || peerUrls.isEmpty()) {
+        if (memberId == 0) {
             throw new IllegalArgumentException("no peer address: " + Long.toHexString(memberId) + " " + peerUrls);
         }
     }

@@ -109,10 +109,14 @@ public sealed interface PeerMessage {
     }
 
     /** Asks the receiver for a {@link StatusResponse}. */
-    record StatusRequest(long from, long to) implements PeerMessage {}
+    record StatusRequest(long from, long to, long id) implements PeerMessage {}
 
-    /** What the sender reports about itself: all fields of the status but {@code member} and {@code reachable}. */
-    record StatusResponse(long from, long to, MemberStatus status) implements PeerMessage {}
+    /**
+     * What the sender reports about itself: all fields of the status but {@code member} and {@code reachable}.
+     *
+     * @param id the ID of the request; 0 if the sender runs release 0.2.0
+     */
+    record StatusResponse(long from, long to, long id, MemberStatus status) implements PeerMessage {}
 
     /** Asks the receiver for its report, with the samples and events after a position. */
     record ReportRequest(long from, long to, long id, HistoryPosition after) implements PeerMessage {}

@@ -20,9 +20,10 @@ public interface PeerTransport {
     void members(Collection<PeerAddress> members);
 
     /**
-     * Adds a member that {@link #members} did not list, at the address that it advertises. It joined by a change that
-     * this member has not applied yet. It may be the leader by now, and this member must respond to it to receive that
-     * change. Valid until the next call of {@link #members}.
+     * Sets the addresses at which a member is dialed besides the URLs from {@link #members}.
+     *
+     * <p>If {@link #members} did not list that member, this call adds it until the next call of {@link #members}. It has joined by a
+     * change that this member has not applied yet. It may be the leader by now, and this member must respond to it to receive that change.
      */
     void introduce(PeerAddress member);
 

@@ -47,7 +47,7 @@ record PeerUrl(boolean tls, String host, int port, String dialHost) {
 
     /** Skips texts that are not peer URLs. */
     static List<PeerUrl> parseAll(Collection<String> texts) {
-        return texts.stream().flatMap(text -> parse(text).stream()).toList();
+        return texts.stream().flatMap(text -> parseWithAddress(text).stream()).toList();
     }
 
     /** The first URL that Pekko accepts as the address of an actor system. */

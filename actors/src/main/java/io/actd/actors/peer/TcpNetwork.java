@@ -162,35 +162,17 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     public CompletableFuture<ClusterInfoResponse> ask(
             String url, ClusterInfoRequest query, Duration timeout, Runnable onConnected) {
         var request = HandshakeRequest.newBuilder().setClusterInfo(query).build();
-        return request(url, request, timeout, onConnected).thenApply(HandshakeResponse::getClusterInfo);
+        var parsed = PeerUrl.parseWithAddress(url);
+        if (parsed.isEmpty()) return CompletableFuture.failedFuture(new IOException("not a peer URL: " + url));
+        return dialer.dial(parsed.get(), request, timeout, onConnected, (channel, response) -> {
+            channel.close();
+            return response.getClusterInfo();
+        });
     }
 
     /** Returns a URL for {@link #ask} that is dialed at one address of its host. TLS still verifies the host name. */
     public static String at(String url, InetAddress address) {
         return url + PeerUrl.AT + address.getHostAddress();
-    }
-
-    /** Whether another process runs at that URL with this member's ID. Fails like {@link #ask}. */
-    public CompletableFuture<Boolean> hasDuplicateAt(String url, Duration timeout) {
-        return request(url, HandshakeRequest.getDefaultInstance(), timeout, () -> {})
-                .thenApply(response -> {
-                    var other = response.getResponder();
-                    var self = response().getResponder();
-                    return other.getMemberId() != 0
-                            && other.getMemberId() == self.getMemberId()
-                            && other.getHistoryId() == self.getHistoryId()
-                            && other.getIncarnation() != processId;
-                });
-    }
-
-    private CompletableFuture<HandshakeResponse> request(
-            String url, HandshakeRequest request, Duration timeout, Runnable onConnected) {
-        var parsed = PeerUrl.parseWithAddress(url);
-        if (parsed.isEmpty()) return CompletableFuture.failedFuture(new IOException("not a peer URL: " + url));
-        return dialer.dial(parsed.get(), request, timeout, onConnected, (channel, response) -> {
-            channel.close();
-            return response;
-        });
     }
 
     @Override

@@ -98,7 +98,10 @@ final class TcpTransport implements PeerTransport {
 
     @Override
     public synchronized void introduce(PeerAddress member) {
-        if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS) spawn(member);
+        if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS)
+            spawn(new PeerAddress(member.memberId(), List.of()));
+        var peer = peers.get(member.memberId());
+        if (peer != null) peer.tell(new Peer.SetFoundUrls(PeerUrl.parseAll(member.peerUrls())));
     }
 
     @Override

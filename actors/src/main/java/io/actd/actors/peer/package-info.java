@@ -15,7 +15,7 @@
  * </pre>
  *
  * <p>Messages arrive at most once, and in order per connection. A peer is identified by its member ID. Its URLs come from the applied
- * membership or from the peer itself, never from Pekko Cluster.
+ * membership, from the peer itself or from the start protocol, never from Pekko Cluster.
  */
 @NullMarked
 package io.actd.actors.peer;

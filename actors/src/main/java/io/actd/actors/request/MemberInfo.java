@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeId the identity hash of the store, which a snapshot replaces
  * @param leaderTerm the term in which this member leads; 0 if it does not
  * @param shortage null unless it is a replica that has run out of space
+ * @param notReadyReason see {@link ReadApi#notReadyReason}
  * @param quotaPrefixes the prefixes that have a quota, in ascending order
  * @param clusterVersion such as {@code 3.7.0}; null until it is decided, as is {@code storageVersion}
  */
@@ -25,6 +26,7 @@ public record MemberInfo(
         boolean hasLeader,
         boolean isManualLearner,
         @Nullable SpaceShortage shortage,
+        String notReadyReason,
         boolean isCorrupt,
         boolean authEnabled,
         List<AlarmMember> alarms,
@@ -42,6 +44,7 @@ public record MemberInfo(
                 status.hasLeader(),
                 member.isManualLearner(),
                 member.shortage(),
+                member.notReadyReason(),
                 state.isCorrupt(),
                 state.auth().enabled(),
                 state.alarms().active(AlarmType.NONE),

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
+import io.actd.protocol.join.BootstrappingMember;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +20,15 @@ class BootstrapProtocolTest {
 
     private static BootstrapProtocol member(long id, long disk) {
         return new BootstrapProtocol(CLUSTER, id, disk, ALL);
+    }
+
+    private static BootstrappingMember response(long id, long disk, Map<Long, Long> proposal) {
+        return BootstrappingMember.newBuilder()
+                .setClusterId(CLUSTER)
+                .setMemberId(id)
+                .setDisk(disk)
+                .putAllProposal(proposal)
+                .build();
     }
 
     private static void ask(BootstrapProtocol asking, BootstrapProtocol asked) {
@@ -40,7 +49,6 @@ class BootstrapProtocolTest {
             ask(two, one);
         }
         assertFalse(one.isBootstrapped());
-        assertEquals(Set.of(3L), one.missing());
     }
 
     @Test
@@ -48,28 +56,21 @@ class BootstrapProtocolTest {
         var members = List.of(member(1, 11), member(2, 12), member(3, 13));
         for (int i = 0; i < 3; i++)
             for (var asking : members) for (var other : members) if (asking != other) ask(asking, other);
-        assertEquals(1, members.stream().map(m -> m.incarnation(0)).distinct().count());
-        assertEquals(
-                Map.of(1L, 11L, 2L, 12L, 3L, 13L),
-                members.getFirst().incarnation(0).initialDisks());
+        for (var member : members) {
+            assertTrue(member.isBootstrapped());
+            assertEquals(Map.of(1L, 11L, 2L, 12L, 3L, 13L), member.response().getProposalMap());
+        }
     }
 
     @Test
     void responseFromEarlierRound_isIgnored() {
         var one = member(1, 11);
         int early = one.round();
-        one.onResponse(early, new Bootstrapping(CLUSTER, 2, 12, Map.of()));
-        one.onResponse(early, new Bootstrapping(CLUSTER, 3, 13, Map.of()));
+        one.onResponse(early, response(2, 12, Map.of()));
+        one.onResponse(early, response(3, 13, Map.of()));
         var all = Map.of(1L, 11L, 2L, 12L, 3L, 13L);
-        one.onResponse(early, new Bootstrapping(CLUSTER, 2, 12, all));
-        one.onResponse(early, new Bootstrapping(CLUSTER, 3, 13, all));
-        assertFalse(one.isBootstrapped());
-    }
-
-    @Test
-    void clusterReportsNoDisks_isNotMistakenForThisOne() {
-        var one = member(1, 11);
-        one.onPeerBootstrapped(Map.of());
+        one.onResponse(early, response(2, 12, all));
+        one.onResponse(early, response(3, 13, all));
         assertFalse(one.isBootstrapped());
     }
 
@@ -83,7 +84,7 @@ class BootstrapProtocolTest {
         assertTrue(bootstrapped > 1_000, "bootstrapped " + bootstrapped);
     }
 
-    private record InFlightResponse(BootstrapProtocol asking, int round, Bootstrapping response) {}
+    private record InFlightResponse(BootstrapProtocol asking, int round, BootstrappingMember response) {}
 
     /**
      * Plays one random run; returns 1 if an incarnation was bootstrapped. A restarted host is a new object, on the old
@@ -106,15 +107,17 @@ class BootstrapProtocolTest {
             } else if (what == 1 && !written.containsKey(i)) { // restarts with the same disk
                 hosts[i] = member(i + 1, disks[i]);
             } else if (what < 30 && i != j && !written.containsKey(i)) {
-                if (written.containsKey(j)) hosts[i].onPeerBootstrapped(written.get(j));
-                else inFlight.add(new InFlightResponse(hosts[i], hosts[i].round(), hosts[j].response()));
+                // A member that finds its disk among those of a running cluster takes over that incarnation.
+                if (!written.containsKey(j))
+                    inFlight.add(new InFlightResponse(hosts[i], hosts[i].round(), hosts[j].response()));
+                else if (written.get(j).get(i + 1L) == disks[i]) written.put(i, written.get(j));
             } else if (!inFlight.isEmpty()) {
                 var delivery = inFlight.remove(random.nextInt(inFlight.size()));
                 delivery.asking.onResponse(delivery.round, delivery.response);
             }
             for (int k = 0; k < 3; k++)
                 if (hosts[k].isBootstrapped() && random.nextInt(3) == 0)
-                    written.put(k, hosts[k].incarnation(0).initialDisks());
+                    written.put(k, hosts[k].response().getProposalMap());
             assertTrue(Set.copyOf(written.values()).size() <= 1, written::toString);
         }
         return written.isEmpty() ? 0 : 1;

@@ -6,9 +6,9 @@ import static io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence.STALE
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence;
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 class DuplicateBootstrapDetectorTest {
     private static final String URL = "http://a:2380";
 
-    private Incarnation own = Incarnation.bootstrapped(Map.of(1L, 11L), 2_000);
+    private Incarnation own = new Incarnation(11, 2_000, Map.of(1L, 11L));
     private Set<Long> voters = Set.of(1L);
     private Duration age = Duration.ofSeconds(5);
     private long otherClusterId = 7;
-    private Incarnation other = Incarnation.bootstrapped(Map.of(1L, 10L), 1_000);
+    private Incarnation other = new Incarnation(10, 1_000, Map.of(1L, 10L));
     private String urlInOther = URL;
     private long diskInOther = 10;
     private boolean hasLeader = true;
@@ -32,8 +32,7 @@ class DuplicateBootstrapDetectorTest {
     private Evidence evidence() {
         var member = Member.newBuilder().setID(1).addPeerURLs(urlInOther).build();
         var cluster = new ClusterDescription(otherClusterId, "", List.of(member), other, Map.of(1L, diskInOther));
-        return new DuplicateBootstrapDetector(7, own, 11, voters, Set.of(URL), age)
-                .evidence(new Described(cluster, false, false, hasLeader, uptimeSeconds));
+        return new DuplicateBootstrapDetector(7, own, 11, voters, Set.of(URL), age).evidence(response(cluster));
     }
 
     @Test
@@ -70,16 +69,31 @@ class DuplicateBootstrapDetectorTest {
         assertEquals(NONE, evidence());
     }
 
+    private ClusterInfoResponse response(ClusterDescription cluster) {
+        return cluster.toResponse()
+                .setHasLeader(hasLeader)
+                .setUptimeSeconds(uptimeSeconds)
+                .build();
+    }
+
+    @Test
+    void recoveryAfterTheBootstrap_stopsOnlyAMemberWithoutWrites() {
+        other = Incarnation.forced(5, 3_000);
+        urlInOther = "http://b:2380";
+        assertEquals(STALE_PEER, evidence());
+        assertEquals(STALE_PEER, managedEvidence());
+    }
+
     private Evidence managedEvidence() {
         var cluster = new ClusterDescription(otherClusterId, "", List.of(), other, Map.of());
         return new DuplicateBootstrapDetector(7, own, 11, Set.of(4L, 5L, 6L), Set.of(URL), age)
-                .managedEvidence(JoinCodec.encode(new Described(cluster, false, false, hasLeader, uptimeSeconds)));
+                .managedEvidence(response(cluster));
     }
 
     @Test
     void managedClustersWithoutTheirInitialMembers_onlyTheLaterBootstrapStops() {
         assertEquals(LIVE_CLUSTER, managedEvidence());
-        other = Incarnation.bootstrapped(Map.of(1L, 10L), 3_000);
+        other = new Incarnation(10, 3_000, Map.of(1L, 10L));
         assertEquals(NONE, managedEvidence());
         own = Incarnation.forced(5, 4_000);
         assertEquals(NONE, managedEvidence());
@@ -110,7 +124,7 @@ class DuplicateBootstrapDetectorTest {
     void urlsWereOnlyAdded_countOnlyForOlderIncarnation() {
         diskInOther = 0;
         assertEquals(LIVE_CLUSTER, evidence());
-        other = Incarnation.forced(5, 3_000);
+        other = new Incarnation(5, 3_000, Map.of(2L, 12L));
         assertEquals(NONE, evidence());
     }
 }

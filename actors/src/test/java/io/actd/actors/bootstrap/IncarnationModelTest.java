@@ -2,7 +2,6 @@ package io.actd.actors.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
 import java.time.Duration;
@@ -78,7 +77,7 @@ class IncarnationModelTest {
         boolean hung;
         boolean superseded;
         long startedSeconds;
-        PeerIncarnations peers = new PeerIncarnations(List.of());
+        PeerIncarnations peers = new PeerIncarnations(List::of);
 
         Host(int number, Cluster cluster) {
             this.url = "http://m" + number + ":2380";
@@ -102,7 +101,7 @@ class IncarnationModelTest {
             this.random = new Random(seed);
             this.without = without;
             this.violations = violations;
-            var original = new Cluster(Incarnation.bootstrapped(Map.of(0L, -1L), 0), seed % 2 == 0 ? 3 : 5);
+            var original = new Cluster(new Incarnation(-1, 0, Map.of(0L, -1L)), seed % 2 == 0 ? 3 : 5);
             for (int i = 0; i < original.size; i++) hosts.add(new Host(i, original));
             this.first = hosts.getFirst();
         }
@@ -157,13 +156,14 @@ class IncarnationModelTest {
             host.startedSeconds = nowSeconds;
             forgetPeers(host);
             if (host == first && host.cluster == null) {
-                host.cluster = new Cluster(Incarnation.bootstrapped(Map.of(0L, nowSeconds), nowSeconds * 1000), 1);
+                host.cluster =
+                        new Cluster(new Incarnation(-1 - nowSeconds, nowSeconds * 1000, Map.of(0L, nowSeconds)), 1);
             }
         }
 
         private void forgetPeers(Host host) {
             host.peers = new PeerIncarnations(
-                    hosts.stream().filter(m -> m != host).map(m -> m.url).toList());
+                    () -> hosts.stream().filter(m -> m != host).map(m -> m.url).toList());
         }
 
         private boolean hasLeader(@Nullable Cluster cluster) {
@@ -187,12 +187,11 @@ class IncarnationModelTest {
                             .addClientURLs("published")
                             .build())
                     .toList();
-            var response = new Described(
-                    new ClusterDescription(CLUSTER_ID, "", members, other.incarnation, Map.of()),
-                    false,
-                    false,
-                    hasLeader(other),
-                    nowSeconds - sender.startedSeconds);
+            var response = new ClusterDescription(CLUSTER_ID, "", members, other.incarnation, Map.of())
+                    .toResponse()
+                    .setHasLeader(hasLeader(other))
+                    .setUptimeSeconds(nowSeconds - sender.startedSeconds)
+                    .build();
             var voters = own.size == 1 ? Set.of(0L) : Set.of(0L, 1L, 2L);
             var age = Duration.ofMillis(nowSeconds * 1000 - own.incarnation.sinceMillis());
             var evidence = new DuplicateBootstrapDetector(
@@ -212,12 +211,12 @@ class IncarnationModelTest {
         private void request(Host empty, Host peer) {
             if (empty == peer || empty.cluster != null || !empty.responds()) return;
             if (!peer.running || peer.superseded) {
-                empty.peers.onUnreachable(peer.url, "refused");
+                empty.peers.onUnreachable(peer.url);
                 return;
             }
             empty.peers.onConnected(peer.url);
             if (peer.hung) {
-                if (random.nextBoolean()) empty.peers.onTimeout(peer.url, "timeout");
+                if (random.nextBoolean()) empty.peers.onTimeout(peer.url);
                 return;
             }
             var offered = peer.cluster;

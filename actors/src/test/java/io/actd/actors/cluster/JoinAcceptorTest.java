@@ -10,8 +10,6 @@ import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.extension.MembershipSettings;
-import io.actd.protocol.join.ClusterInfoRequest;
-import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.join.JoinRejection;
 import io.actd.protocol.join.JoinRejection.Kind;
 import io.actd.protocol.join.JoinRequest;
@@ -60,17 +58,14 @@ class JoinAcceptorTest {
                 .setReplaceLostDisks(true);
     }
 
-    private JoinRejection request(ProcessFlags.Builder flags, long disk) {
+    private JoinRejection request(ProcessFlags.Builder flags, long disk, String... unreachedUrls) {
         var leader = cluster.leader().api();
         var join = JoinRequest.newBuilder()
                 .setIncarnation(leader.disk().incarnation().id())
                 .setFlags(flags)
-                .setDisk(disk);
-        return acceptor.respond(
-                        ClusterInfoRequest.newBuilder().setJoin(join).build(),
-                        ClusterInfoResponse.getDefaultInstance(),
-                        leader)
-                .getRejection();
+                .setDisk(disk)
+                .addAllUnreachedUrls(List.of(unreachedUrls));
+        return Objects.requireNonNullElse(acceptor.onRequest(join.build(), leader), JoinRejection.getDefaultInstance());
     }
 
     private ClusterTable table() {
@@ -87,7 +82,10 @@ class JoinAcceptorTest {
     @Test
     void unfitProcesses_areRejected() {
         assertEquals(Kind.CONNECTED, request(flags("m1", 4), 4).getKind());
-        assertEquals(Kind.CONNECTED, request(flags("m4", 2), 4).getKind());
+        assertEquals(
+                Kind.CONNECTED, request(flags("m4", 2), 4, TestCluster.urlOf(2)).getKind());
+        assertTrue(
+                request(flags("m4", 4), 4, TestCluster.urlOf(4)).getReason().contains("no other member has reached"));
         for (var flags : List.of(
                 flags("m4", 4).setVoters(5),
                 flags("m4", 4).setLeaderZone("b"),
@@ -118,6 +116,20 @@ class JoinAcceptorTest {
         var voter = cluster.follower();
         voter.stop();
         join(flags("m4", (int) voter.id), 4);
+        assertTrue(table().membership().isVoter(voter.id));
+    }
+
+    @Test
+    void reachedAtTheUrlOfAConnectedVoter_takesOnlyTheReachedUrl() {
+        var voter = cluster.follower();
+        var flags = flags("m4", (int) voter.id).addPeerUrls(TestCluster.urlOf(9));
+        TestCluster.await("joined", () -> {
+            request(flags, 4, TestCluster.urlOf(9));
+            return table().find(4) != null;
+        });
+        assertEquals(
+                List.of(TestCluster.urlOf((int) voter.id)),
+                Objects.requireNonNull(table().find(4)).getPeerURLsList());
         assertTrue(table().membership().isVoter(voter.id));
     }
 

@@ -10,7 +10,6 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.actors.bootstrap.ClusterInfoService;
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
@@ -37,7 +36,7 @@ class LostDiskTest {
     Path dir;
 
     private static ClusterDescription seenBy(TestMember member) {
-        return ((Described) member.describe()).cluster();
+        return ClusterDescription.of(member.describe());
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberConfig;
 import io.actd.protocol.EtcdError;
@@ -136,8 +135,8 @@ class MembershipChangeTest {
             cluster.all().forEach(TestMember::kill);
             var one = cluster.member(1);
             one.start(); // one of four: it may miss other new members, so it asks the others
-            TestCluster.await("described", () -> one.describe() instanceof Described);
-            var reported = ((Described) one.describe()).cluster().members();
+            TestCluster.await("described", () -> one.describe().getReady());
+            var reported = one.describe().getMembersList();
             assertEquals(
                     List.of(1L, 2L, 3L, 4L),
                     reported.stream().map(Member::getID).toList());

@@ -13,7 +13,6 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.bootstrap.ClusterInfoService;
-import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.guardian.Member;
 import io.actd.actors.history.ElectionRecorder;
 import io.actd.actors.lease.LeaseListings;
@@ -58,6 +57,8 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ManagedMembership;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -174,8 +175,12 @@ final class TestMember {
     }
 
     /** Its response to a process that asks for the cluster's membership. */
-    DescribeResponse describe() {
-        return ClusterInfoService.response(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
+    ClusterInfoResponse describe() {
+        var member = opened.getNow(null);
+        return member == null
+                ? ClusterInfoResponse.getDefaultInstance()
+                : ClusterInfoService.describe(member, isReady(), ClusterInfoRequest.getDefaultInstance())
+                        .build();
     }
 
     /** True if it is running and was not rejected by the cluster. */

@@ -94,6 +94,14 @@ class MembershipPolicyTest {
     }
 
     @Test
+    void paused_givesAWipedVoterItsVoteBack() {
+        settings.setPaused(true);
+        assertEquals("+c1", run("A1 B1 a2 c1:replaces_lost_disk", 0));
+        assertEquals("", run("A1 B1 c1:replaces_lost_disk:lagging", 0));
+        assertEquals("", run("A1 B1 C1 c2:replaces_lost_disk", 0));
+    }
+
+    @Test
     void randomCluster_settlesWithoutLosingVotersOrItsQuorum() {
         var random = new SplittableRandom(1);
         for (int i = 0; i < 5000; i++) {

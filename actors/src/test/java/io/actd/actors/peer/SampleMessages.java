@@ -72,10 +72,11 @@ final class SampleMessages {
                         1, 2, -3, HistoryPosition.newBuilder().setSequence(4).build()),
                 new PeerMessage.ReportResponse(
                         1, 2, -3, MemberReport.newBuilder().setUnixMillis(5).build()),
-                new PeerMessage.StatusRequest(1, 2),
+                new PeerMessage.StatusRequest(1, 2, -4),
                 new PeerMessage.StatusResponse(
                         1,
                         2,
+                        -4,
                         MemberStatus.newBuilder()
                                 .setVersion("1.2.3")
                                 .setAppliedIndex(9)

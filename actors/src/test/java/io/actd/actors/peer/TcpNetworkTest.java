@@ -4,7 +4,6 @@ import static io.actd.actors.peer.SampleMessages.heartbeat;
 import static io.actd.actors.peer.TcpMember.count;
 import static io.actd.actors.peer.TcpMember.freeUrl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -130,7 +129,7 @@ class TcpNetworkTest {
     }
 
     @Test
-    void secondProcessWithSameId_isRejectedAndFindsTheFirst() throws Exception {
+    void secondProcessWithSameId_isRejected() throws Exception {
         TcpMember.introduceAll(one, two);
         assertBothDirections(one, two);
         var copy = start(2, freeUrl());
@@ -138,10 +137,18 @@ class TcpNetworkTest {
         copy.transport.send(heartbeat(2, 1, 1));
         copy.await(() -> !copy.unsent.isEmpty());
         assertTrue(one.inbox.isEmpty());
+    }
 
-        assertTrue(copy.network.hasDuplicateAt(two.url, TIMEOUT).join());
-        assertFalse(copy.network.hasDuplicateAt(copy.url, TIMEOUT).join());
-        assertFalse(copy.network.hasDuplicateAt(one.url, TIMEOUT).join());
+    @Test
+    void bothHaveMovedAndOneHasNoUrl_theyConnectAtTheAddressThatWasFound() throws Exception {
+        one.setPeer(2, freeUrl());
+        two.setPeer(1);
+        one.transport.introduce(new PeerAddress(
+                2,
+                List.of(TcpNetwork.at(
+                        "http://gone.invalid" + two.url.substring(two.url.lastIndexOf(':')),
+                        InetAddress.getLoopbackAddress()))));
+        assertBothDirections(one, two);
     }
 
     @Test

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
     private static final Logger log = LoggerFactory.getLogger(ProbeEndpoints.class);
 
+    /** A check that etcd lacks. It is listed among the others only if it fails, so that a healthy member responds as etcd does. */
+    private static final String MEMBERSHIP = "membership";
+
     /** The result of a check. */
     private record CheckResult(String check, String error) {
         boolean ok() {
@@ -53,6 +56,9 @@ record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSup
         ready.put("serializable_read", serializable);
         ready.put("linearizable_read", () -> HealthEndpoint.read(processor, false));
         ready.put("non_learner", this::learner);
+        ready.put(
+                MEMBERSHIP,
+                () -> CompletableFuture.completedFuture(processor.info().notReadyReason()));
         return concat(probe("livez", Map.of("serializable_read", serializable)), probe("readyz", ready));
     }
 
@@ -97,7 +103,7 @@ record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSup
         for (var result : results) {
             metrics.recordProbe(type, result.check(), result.ok());
             ok &= result.ok();
-            lines.append(result.line());
+            if (!result.ok() || !result.check().equals(MEMBERSHIP) || results.size() == 1) lines.append(result.line());
         }
         if (type.equals("readyz") && !serving.getAsBoolean()) {
             ok = false;

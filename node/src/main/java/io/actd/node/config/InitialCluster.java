@@ -1,21 +1,17 @@
 package io.actd.node.config;
 
-import io.actd.actors.bootstrap.ClusterDescription;
-import io.actd.actors.member.MemberConfig.Start;
+import io.actd.actors.bootstrap.StartFlags;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.Member;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The cluster to bootstrap or join, as given by {@code --initial-cluster}. Validation errors use etcd's messages. */
 public final class InitialCluster {
@@ -32,10 +28,8 @@ public final class InitialCluster {
      *
      * @throws ConfigException if the flags contradict each other
      */
-    public static InitialCluster of(NodeConfig config) throws ConfigException {
-        var cluster = new InitialCluster(config);
-        cluster.check();
-        return cluster;
+    public static void check(NodeConfig config) throws ConfigException {
+        new InitialCluster(config).check();
     }
 
     private void check() throws ConfigException {
@@ -92,9 +86,9 @@ public final class InitialCluster {
         var flags = new InitialCluster(config);
         if (flags.urlsByName.size() < 2 || config.bootstrap().forceNew()) return;
         var own = flags.urlsByName.getOrDefault(config.name(), config.urls().advertisedPeers());
-        boolean same = isSameAddresses(restored.ownUrls(), own)
+        boolean same = isSameAddresses(restored.ownUrls(), MemberIdentity.texts(own))
                 && flags.urlsByName.values().stream().allMatch(given -> restored.peerUrls().values().stream()
-                        .anyMatch(urls -> isSameAddresses(urls, given)));
+                        .anyMatch(urls -> isSameAddresses(urls, MemberIdentity.texts(given))));
         if (same) return;
         throw new ConfigException(config.dataDir() + " was restored as member " + restored.self() + " of the cluster "
                 + restored.initialCluster() + ", but the flags start member " + config.name() + " of " + flags
@@ -103,39 +97,32 @@ public final class InitialCluster {
                 + " --initial-cluster-token=" + config.bootstrap().token());
     }
 
-    /** Returns the peer URLs of each other member, sorted. */
-    public List<List<String>> peerUrls() {
-        return urlsByName.entrySet().stream()
+    /** Returns the peer URLs of the other members, sorted. */
+    public static List<String> otherPeerUrls(NodeConfig config) {
+        return config.bootstrap().initialCluster().entrySet().stream()
                 .filter(member -> !member.getKey().equals(config.name()))
-                .map(member ->
-                        member.getValue().stream().map(Url::text).sorted().toList())
-                .sorted(Comparator.comparing(List::getFirst))
+                .flatMap(member -> member.getValue().stream().map(Url::text))
+                .sorted()
                 .toList();
     }
 
-    /** Returns whether {@code --initial-cluster-state} is {@code existing}. */
-    public boolean isExisting() {
-        return config.bootstrap().existing();
-    }
-
-    /** Returns whether a member that lost its disk may rejoin without operator action. */
-    public boolean replacesLostDisks() {
-        return config.bootstrap().replaceLostDisks();
-    }
-
-    /** Returns this member's identity as an initial member. All initial members compute the same IDs (spec OP-38). */
-    public MemberIdentity bootstrapIdentity() {
-        var all = initialMembers();
-        var own = all.stream()
-                .filter(member -> member.getName().equals(config.name()))
-                .findFirst()
-                .orElseThrow();
-        var self = own.toBuilder()
-                .addAllClientURLs(MemberIdentity.texts(config.urls().advertisedClients()))
-                .build();
-        var start = config.bootstrap().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
-        return new MemberIdentity(
-                self, MemberIds.cluster(all.stream().map(Member::getID).toList()), start, all);
+    /** Returns the input of the start protocol, without checking the flags. All initial members compute the same IDs (spec OP-38). */
+    public static StartFlags startFlags(NodeConfig config) {
+        var bootstrap = config.bootstrap();
+        StartFlags.Mode mode = bootstrap.managed().isPresent()
+                ? new StartFlags.Managed(bootstrap.managed().get().process())
+                : new StartFlags.Manual(
+                        new InitialCluster(config).initialMembers(),
+                        bootstrap.existing(),
+                        config.member().reconfiguration().maxLearners(),
+                        InitialCluster::isSameAddresses);
+        return new StartFlags(
+                config.name(),
+                MemberIdentity.texts(config.urls().advertisedPeers()),
+                config.member().electionTimeout(),
+                bootstrap.replaceLostDisks(),
+                bootstrap.forceNew(),
+                mode);
     }
 
     private List<Member> initialMembers() {
@@ -153,61 +140,10 @@ public final class InitialCluster {
                 .build();
     }
 
-    /**
-     * Returns this member's identity in a running cluster: the member with the peer URLs that {@code --initial-cluster}
-     * gives for this name (spec OP-35).
-     *
-     * @throws ConfigException if the cluster's members differ from {@code --initial-cluster}, or too many are learners
-     */
-    public MemberIdentity joinIdentity(ClusterDescription running) throws ConfigException {
-        if (running.members().size() != urlsByName.size()) {
-            throw new ConfigException("error validating peerURLs " + running + ": member count is unequal");
-        }
-        var unmatched = new ArrayList<>(urlsByName.entrySet());
-        Member own = null;
-        for (var member : running.members()) {
-            var match = unmatched.stream()
-                    .filter(given -> isSameAddresses(member.getPeerURLsList(), given.getValue()))
-                    .findFirst()
-                    .orElse(null);
-            if (match == null) {
-                throw new ConfigException("error validating peerURLs " + running
-                        + ": PeerURLs: no match found for existing member (" + MemberIds.hex(member.getID()) + ", "
-                        + member.getPeerURLsList() + "), last resolver error (none)");
-            }
-            unmatched.remove(match);
-            if (match.getKey().equals(config.name())) own = member;
-        }
-        long learners = running.members().stream().filter(Member::getIsLearner).count();
-        if (learners > config.member().reconfiguration().maxLearners()) { // spec OP-36
-            throw new ConfigException("membership: too many learner members in cluster");
-        }
-        if (own == null) throw new IllegalStateException("as many members as names, all matched, but none is this one");
-        return joinIdentity(running, own);
-    }
-
-    /**
-     * Returns the member of a running cluster that has the peer URLs given for this name in {@code --initial-cluster},
-     * or null.
-     */
-    public @Nullable Member self(ClusterDescription running) {
-        var own = urlsByName.getOrDefault(config.name(), List.of());
-        return running.members().stream()
-                .filter(member -> isSameAddresses(member.getPeerURLsList(), own))
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** Returns the identity with which this process joins as {@code member}, with an empty log. */
-    public MemberIdentity joinIdentity(ClusterDescription running, Member member) {
-        return new MemberIdentity(
-                MemberIdentity.self(config, member.getID()), running.id(), Start.JOIN, List.copyOf(running.members()));
-    }
-
-    private static boolean isSameAddresses(Collection<String> peerUrls, List<Url> given) {
-        if (new HashSet<>(peerUrls).equals(new HashSet<>(MemberIdentity.texts(given)))) return true;
+    private static boolean isSameAddresses(Collection<String> one, Collection<String> other) {
+        if (new HashSet<>(one).equals(new HashSet<>(other))) return true;
         try {
-            return Hosts.resolveAll(peerUrls).equals(Hosts.resolve(given));
+            return Hosts.resolveAll(one).equals(Hosts.resolveAll(other));
         } catch (UnknownHostException e) {
             return false;
         }

@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.actors.bootstrap.ManagedStart;
+import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.Url;
 import io.actd.protocol.api.Member;
@@ -23,13 +23,13 @@ public record MemberIdentity(Member self, long clusterId, Start start, List<Memb
         return new MemberIdentity(self(config, memberId), clusterId, start, List.of());
     }
 
-    /** Returns the identity of a new member of a cluster with managed membership. */
-    public static MemberIdentity of(NodeConfig config, ManagedStart.Accepted accepted) {
+    /** Returns the identity of a member that has bootstrapped or joined a cluster. */
+    public static MemberIdentity of(NodeConfig config, StartProtocol.StartMember accepted) {
         return new MemberIdentity(
                 self(config, accepted.memberId()), accepted.clusterId(), accepted.start(), accepted.members());
     }
 
-    static Member self(NodeConfig config, long memberId) {
+    private static Member self(NodeConfig config, long memberId) {
         return Member.newBuilder()
                 .setID(memberId)
                 .setName(config.name())

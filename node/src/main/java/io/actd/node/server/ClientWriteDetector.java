@@ -2,7 +2,6 @@ package io.actd.node.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.environment.Disk;
-import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.state.cluster.ConfChanges;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
@@ -18,14 +17,6 @@ import java.nio.file.Path;
  */
 final class ClientWriteDetector {
     private ClientWriteDetector() {}
-
-    /** Returns whether a running member has applied a client write. The result may be outdated immediately. */
-    static boolean hasWrites(StateMachine state) {
-        return state.store().revision() > 1
-                || !state.auth().userNames().isEmpty()
-                || !state.auth().roleNames().isEmpty()
-                || !state.leases().all().isEmpty();
-    }
 
     /**
      * Returns true unless the WAL of a stopped member is complete and provably contains no client write. Does blocking

@@ -14,6 +14,7 @@ import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalWriteException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -116,14 +117,16 @@ final class DataDir {
     /**
      * Renames the WAL and the store so that the operator can inspect them, replacing files set aside earlier. Durable
      * once the new WAL is.
+     *
+     * @throws UncheckedIOException if that fails
      */
-    static void setAside(NodeConfig config) throws StartupException {
+    static void setAside(NodeConfig config) {
         var member = config.dataDir().resolve("member");
         try {
             setAside(member);
             if (!config.walDir().startsWith(member)) setAside(config.walDir());
         } catch (IOException e) {
-            throw new StartupException("cannot set aside the files in " + config.dataDir() + ": " + reason(e), e);
+            throw new UncheckedIOException("cannot set aside the files in " + config.dataDir() + ": " + reason(e), e);
         }
     }
 

@@ -1,20 +1,21 @@
 package io.actd.node.server;
 
-import io.actd.actors.bootstrap.ClusterInfoClient;
-import io.actd.actors.bootstrap.ClusterInfoService;
-import io.actd.actors.bootstrap.JoinAcceptor;
+import io.actd.actors.bootstrap.StartDriver;
+import io.actd.actors.bootstrap.StartProtocol;
 import io.actd.actors.guardian.Member;
 import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
+import io.actd.actors.member.MemberReplacedException;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.actors.peer.PekkoCluster;
 import io.actd.actors.peer.TcpNetwork;
 import io.actd.grpc.ApiServer;
 import io.actd.grpc.audit.AuditLog;
+import io.actd.node.config.InitialCluster;
 import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
@@ -25,8 +26,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.protocol.join.ClusterInfoRequest;
-import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.raft.LogRollbackException;
 import io.actd.registry.client.LocalClient;
 import io.actd.registry.health.HealthChecker;
 import java.io.IOException;
@@ -46,7 +46,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,9 +77,9 @@ public final class Node {
     private final ActorSystem<Object> system;
 
     private final Listeners listeners;
-    private final DuplicateBootstrapMonitor duplicateBootstrap;
+    private final StartHost startHost;
+    private final StartDriver start;
     private final NodeRestarter restarter;
-    private final IdentityResolver identityResolver;
 
     private volatile boolean stopping;
 
@@ -104,6 +103,9 @@ public final class Node {
         var systems = new ActorSystemFactory(config, host, tls, this::isReady);
         this.cluster = systems.cluster();
         this.network = new TcpNetwork(metrics.peers(), environment, tls, cluster, this::onOtherIncarnation);
+        this.startHost = new StartHost(config, network);
+        this.start = new StartDriver(InitialCluster.startFlags(config), config.member(), environment, startHost);
+        shutdownThread.onClose(startHost::close);
         shutdownThread.onClose(network::close);
         shutdownThread.onClose(cluster::close);
         security.audit().ifPresent(audit -> metrics.bindAuditLog(audit::dropped));
@@ -111,9 +113,6 @@ public final class Node {
         if (audited != null) metrics.onMembershipChanged(new AuditLog(audited)::membershipChanged);
         this.system = systems.create(Guardian.create(this::member), PeerConfig.withoutCluster());
         this.listeners = new Listeners(system, config, metrics, security);
-        this.duplicateBootstrap = new DuplicateBootstrapMonitor(
-                new ClusterInfoClient(network), config, environment, () -> readyMember() != null);
-        this.identityResolver = new IdentityResolver(config, environment, new ClusterInfoClient(network));
         this.restarter = new NodeRestarter(host, this::shutDown);
     }
 
@@ -133,7 +132,7 @@ public final class Node {
     private void onOtherIncarnation(List<String> peerUrls) {
         var member = opened.getNow(null);
         if (member != null) peerUrls.forEach(member.connections()::recordOtherIncarnation);
-        if (member != null) duplicateBootstrap.onOtherIncarnation(member, peerUrls);
+        start.onContacted(peerUrls);
     }
 
     private CompletionStage<Boolean> isReady() {
@@ -146,29 +145,62 @@ public final class Node {
         return Member.create(memberConfig, dependencies, opened::complete, ready);
     }
 
-    private void openPeerPorts() throws StartupException {
-        var directory = system.systemActorOf(
-                ClusterInfoService.create(identityResolver::describe, () -> opened.getNow(null), this::readyMember),
-                ClusterInfoService.NAME,
-                Props.empty());
+    /** Opens the peer ports, on which the start protocol answers other processes. */
+    private void beginStartProtocol(StartMode mode) throws StartupException {
+        startHost.stopped.whenComplete((stop, failure) -> {
+            if (failure == null) onStartProtocolStopped(stop);
+            else fail(failure);
+        });
+        startHost.superseded.thenRun(
+                () -> failStart(new StartupException("this member has bootstrapped a cluster that exists already")));
+        opened.thenAccept(member -> {
+            start.onOpened(member);
+            ready.thenRun(start::onCaughtUp);
+        });
+        switch (mode) {
+            case StartMode.Restart(var wal) -> start.restart(wal);
+            case StartMode.First() -> start.start();
+            case StartMode.Rejoin(var formerPeerUrls) -> start.rejoin(formerPeerUrls);
+        }
         try {
-            network.listen(
-                    StartupLog.texts(config.urls().peers()), withJoins(ClusterInfoClient.responder(directory, system)));
+            network.listen(StartupLog.texts(config.urls().peers()), start::onRequest);
         } catch (IOException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
+        startHost.listening.complete(null);
     }
 
-    private Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> withJoins(
-            Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory) {
-        var managed = config.bootstrap().managed();
-        if (managed.isEmpty()) return directory;
-        var acceptor = new JoinAcceptor(
-                managed.get().process(), environment.clock(), config.member().electionTimeout());
-        return request -> directory
-                .apply(request)
-                .thenApply(identityResolver::orManagedStart)
-                .thenApply(description -> acceptor.respond(request, description, readyMember()));
+    private void onStartProtocolStopped(StartProtocol.Stop stop) {
+        boolean managed = config.bootstrap().managed().isPresent();
+        var reason = stop.reason();
+        switch (stop.cause()) {
+            case REJECTED -> fail(new StartupException(reason));
+            case REPLACED -> fail(new MemberReplacedException());
+            case DISK_USED -> fail(managed ? new RejoinException(reason, List.of()) : new LogRollbackException(reason));
+            case REMOVED -> {
+                if (!opened.isDone()) fail(new StartupException(reason, new MemberRemovedException()));
+                else if (managed) onRemoved();
+                else exitAsRemoved();
+            }
+        }
+    }
+
+    private void exitAsRemoved() {
+        log.atError().addKeyValue("error", REMOVED).log("server error");
+        log.atWarn().addKeyValue("data-dir", config.dataDir()).log("data-dir used by this member must be removed");
+        exit(NodeExit.REMOVED, REMOVED);
+    }
+
+    /** Fails the start, or terminates the node if it has started. */
+    private void fail(Throwable reason) {
+        if (!failStart(reason)) exit(NodeExit.FAILED, StartupException.reason(reason));
+    }
+
+    /** Returns false if it is too late, because the member may serve clients. */
+    private boolean failStart(Throwable reason) {
+        startHost.accepted.completeExceptionally(reason);
+        ready.completeExceptionally(reason);
+        return startHost.serving.completeExceptionally(reason);
     }
 
     /** Returns null until the member is ready. */
@@ -196,15 +228,18 @@ public final class Node {
     void startUp(StartMode mode, Callable<Node> relaunch, Function<RejoinException, Callable<Node>> rejoin)
             throws StartupException {
         try {
-            if (mode instanceof StartMode.Restart(var wal)) identityResolver.announceIncarnation(wal);
             watchSystem();
-            openPeerPorts();
-            listeners.openMetrics(identityResolver::waitReason);
+            beginStartProtocol(mode);
+            listeners.openMetrics(start::notReadyReason);
             listeners.openManagement(cluster);
-            var identity = identityResolver.resolve(mode);
+            var identity = mode instanceof StartMode.Restart(var wal)
+                    ? MemberIdentity.forRestart(config, wal.memberId(), wal.clusterId())
+                    : MemberIdentity.of(config, await(startHost.accepted));
             StartupLog.write(config, identity, mode instanceof StartMode.Restart);
             run(identity, mode instanceof StartMode.Restart);
-            restartIfSuperseded(relaunch);
+            // The new start reads the marker, and either rejoins the existing cluster or fails with advice for the
+            // operator.
+            startHost.superseded.thenRun(() -> restart(relaunch));
             mustRejoin.thenAccept(cause -> restart(rejoin.apply(cause)));
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
             abort();
@@ -232,25 +267,8 @@ public final class Node {
         // Registered before the member starts, so that its exit reason is reported before the actor system terminates.
         ready.thenAccept(member -> member.whenExited().thenAccept(exit -> onMemberExit(exit, member.failure())));
         system.tell(new Guardian.Start(ComponentSettings.member(config, identity)));
-        var listener = new MembershipMonitor.Listener() {
-            @Override
-            public void onRemoved() {
-                exit(NodeExit.REMOVED, REMOVED);
-            }
-
-            @Override
-            public void onReplaced(RuntimeException reason) {
-                if (!ready.completeExceptionally(reason)) exit(NodeExit.FAILED, StartupException.reason(reason));
-            }
-        };
-        new MembershipMonitor(network, config, identity, () -> opened.getNow(null), listener).start(system);
-        var superseded = new StartupException("this member has bootstrapped a cluster that exists already");
-        duplicateBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));
         var openedMember = opened.join();
-        config.bootstrap().managed().ifPresent(flags -> new DiscoveryMonitor(
-                        network, flags, openedMember, duplicateBootstrap, this::onRemoved)
-                .start(system));
         metrics.bind(openedMember);
         var processor = listeners.bindMember(openedMember);
         localClient = new LocalClient(system, processor);
@@ -271,8 +289,7 @@ public final class Node {
         } finally {
             await(ready); // if the member has failed meanwhile, report that failure instead
         }
-        await(duplicateBootstrap.idle()); // detect a duplicate bootstrap before the first client writes
-        if (duplicateBootstrap.detected().isDone()) throw superseded;
+        await(startHost.serving);
         config.bootstrap()
                 .managed()
                 .ifPresent(flags -> StartupLog.warnIfOverridden(
@@ -300,14 +317,6 @@ public final class Node {
                 metrics.registerHealthChecks());
     }
 
-    /** The new start reads the marker, and either rejoins the existing cluster or fails with advice for the operator. */
-    private void restartIfSuperseded(Callable<Node> relaunch) {
-        duplicateBootstrap.detected().whenComplete((marked, failure) -> {
-            if (failure != null) exit(NodeExit.FAILED, StartupException.reason(failure));
-            else restart(relaunch);
-        });
-    }
-
     private void restart(Callable<Node> launch) {
         if (!stopping) restarter.begin(launch);
     }
@@ -325,9 +334,13 @@ public final class Node {
             exit(NodeExit.REMOVED, table.managed().isEnabled() ? REMOVED + ": it was drained" : REMOVED);
             return;
         }
-        var cause = new RejoinException("the cluster has removed this member", DiscoveryMonitor.peerUrls(table.all()));
+        var cause = new RejoinException(
+                "the cluster has removed this member",
+                table.all().stream()
+                        .flatMap(each -> each.getPeerURLsList().stream())
+                        .toList());
         mustRejoin.complete(cause);
-        ready.completeExceptionally(cause);
+        failStart(cause);
     }
 
     /** This node, or the one that has replaced it. */
@@ -340,6 +353,7 @@ public final class Node {
             return stage.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MemberRemovedException) onRemoved();
+            if (e.getCause() instanceof StartupException failure) throw failure;
             throw StartupException.because(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             throw new StartupException("interrupted", e);

@@ -4,7 +4,10 @@ import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
+import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.Url;
+import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -30,7 +33,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     Node launch(NodeConfig config) throws StartupException {
         var existing = supersededMarker(config);
         if (existing.isPresent()) {
-            var joining = DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get());
+            var joining = rejoinConfig(config, new SystemDisk(), existing.get());
             if (config.bootstrap().managed().isEmpty()) return attempt(joining, true, List.of());
             var urls = existing.get().peerUrls().values().stream()
                     .flatMap(List::stream)
@@ -64,7 +67,7 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         // A duplicate may have been detected while the removed member stopped. Its clients' writes must not be set
         // aside.
         var existing = supersededMarker(config);
-        if (existing.isPresent()) DuplicateBootstrapMonitor.rejoinConfig(config, new SystemDisk(), existing.get());
+        if (existing.isPresent()) rejoinConfig(config, new SystemDisk(), existing.get());
         log.atWarn().addKeyValue("reason", cause.getMessage()).log("rejoining the cluster under a new member ID");
         try {
             return attempt(config, true, cause.knownUrls());
@@ -102,14 +105,42 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
         var security = Security.open(config);
         security.audit().ifPresent(audit -> shutdownThread.onClose(audit::close));
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
-        StartMode mode;
-        var managed = config.bootstrap().managed();
-        if (wal.isPresent()) mode = new StartMode.Restart(wal.get());
-        else if (managed.isPresent()) mode = new StartMode.Managed(managed.get(), rejoin, knownUrls);
-        else mode = new StartMode.Fresh(InitialCluster.of(config), rejoin);
+        if (wal.isEmpty() && config.bootstrap().managed().isEmpty()) InitialCluster.check(config);
+        var mode = wal.<StartMode>map(StartMode.Restart::new)
+                .orElse(rejoin ? new StartMode.Rejoin(knownUrls) : new StartMode.First());
         var node = new Node(config, security, failpoints, host, shutdownThread);
         node.startUp(mode, () -> launch(given), cause -> () -> rejoin(given, cause));
         return node;
+    }
+
+    /**
+     * Returns the configuration with which a stopped member joins the existing cluster.
+     *
+     * @param existing the content of its {@link MarkerFile#SUPERSEDED}
+     * @throws StartupException if clients have written to this member: only the operator may discard those writes
+     */
+    private static NodeConfig rejoinConfig(NodeConfig config, Disk disk, MarkerFile.Members existing)
+            throws StartupException {
+        if (ClientWriteDetector.mayHaveWrites(disk, config.walDir())) {
+            throw new StartupException(
+                    "this member was started with an empty data directory and bootstrapped a cluster "
+                            + "that exists already. It has accepted writes that the existing cluster does not have, so it serves "
+                            + "no clients and keeps its data. To rejoin, move " + config.dataDir()
+                            + (config.walDir().startsWith(config.dataDir()) ? "" : " and " + config.walDir())
+                            + " aside and start this member "
+                            + (config.bootstrap().managed().isPresent()
+                                    ? "again"
+                                    : "with --initial-cluster=" + existing.initialCluster()
+                                            + " --initial-cluster-state=existing")
+                            + ". To read the writes, start a member on the moved directory "
+                            + "with --force-new-cluster and other ports. To continue with this member's data instead, stop the others and start it "
+                            + "once with --force-new-cluster");
+        }
+        try {
+            return config.joining(Url.parseMap(existing.initialCluster()));
+        } catch (BadValueException e) {
+            throw new StartupException("cannot rejoin " + existing.initialCluster() + ": " + e.getMessage(), e);
+        }
     }
 
     private Environment conversionEnvironment() {
@@ -126,7 +157,9 @@ record NodeLauncher(Failpoints failpoints, HostProcess host) {
     private static boolean hasPeers(NodeConfig config) {
         if (config.bootstrap().managed().isPresent()) return true;
         try {
-            return !InitialCluster.of(withDiscoveredMembers(config)).peerUrls().isEmpty();
+            var discovered = withDiscoveredMembers(config);
+            InitialCluster.check(discovered);
+            return !InitialCluster.otherPeerUrls(discovered).isEmpty();
         } catch (ConfigException | DiscoveryException e) {
             return false; // the bootstrap flags are validated only on the first start
         }

@@ -1,7 +1,5 @@
 package io.actd.node.server;
 
-import io.actd.node.config.InitialCluster;
-import io.actd.node.config.ManagedFlags;
 import io.actd.persistence.wal.WalMetadata;
 import java.util.List;
 
@@ -10,17 +8,13 @@ sealed interface StartMode {
     /** From its WAL. */
     record Restart(WalMetadata wal) implements StartMode {}
 
-    /**
-     * From bootstrapping or joining a cluster.
-     *
-     * @param rejoin whether the member must join an existing cluster, and set aside the data on its disk
-     */
-    record Fresh(InitialCluster cluster, boolean rejoin) implements StartMode {}
+    /** From bootstrapping or joining a cluster. */
+    record First() implements StartMode {}
 
     /**
-     * Like {@link Fresh}, with managed membership.
+     * From joining an existing cluster, after which it sets aside the data on its disk.
      *
-     * @param knownUrls peer URLs to ask besides those that discovery finds
+     * @param formerPeerUrls addresses to ask besides those in the flags
      */
-    record Managed(ManagedFlags flags, boolean rejoin, List<String> knownUrls) implements StartMode {}
+    record Rejoin(List<String> formerPeerUrls) implements StartMode {}
 }

@@ -5,17 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
+import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.state.cluster.MemberIds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,11 +152,12 @@ class ConfigValidatorTest {
         var config = config("");
         assertEquals("default.etcd/member/wal", config.walDir().toString());
         assertEquals(2L << 30, config.member().quotaBytes());
-        var identity = InitialCluster.of(config).bootstrapIdentity();
-        assertEquals("8e9e05c52164694d", MemberIds.hex(identity.self().getID()));
-        assertEquals("default", identity.self().getName());
-        assertEquals(List.of("http://localhost:2379"), identity.self().getClientURLsList());
-        assertEquals(1, identity.members().size());
+        var self = Iterables.getOnlyElement(InitialClusterTest.initialMembers(config));
+        assertEquals("8e9e05c52164694d", MemberIds.hex(self.getID()));
+        assertEquals("default", self.getName());
+        assertEquals(
+                List.of("http://localhost:2379"),
+                MemberIdentity.texts(config.urls().advertisedClients()));
     }
 
     @ParameterizedTest
@@ -188,15 +192,18 @@ class ConfigValidatorTest {
 
     @Test // OP-34
     void etcdDefaultAsInitialCluster_followsTheName() throws Exception {
-        var cluster = InitialCluster.of(config("--name=a --initial-cluster=default=http://localhost:2380"));
-        assertEquals("a=http://localhost:2380", cluster.toString());
+        var config = config("--name=a --initial-cluster=default=http://localhost:2380");
+        InitialCluster.check(config);
+        assertEquals(
+                Map.of("a", List.of(Url.parse("http://localhost:2380"))),
+                config.bootstrap().initialCluster());
     }
 
     @Test // OP-34
     void onlyNameGiven_bootstrapsSingleMemberCluster() throws Exception {
         assertEquals(
                 "a",
-                InitialCluster.of(config("--name=a")).bootstrapIdentity().self().getName());
+                InitialClusterTest.initialMembers(config("--name=a")).getFirst().getName());
         assertEquals("a.etcd", config("--name=a").dataDir().toString());
     }
 
@@ -214,13 +221,13 @@ class ConfigValidatorTest {
     void inconsistentInitialCluster_isRejected(String args, String text) {
         assertEquals(
                 text,
-                assertThrows(ConfigException.class, () -> InitialCluster.of(config(args)))
+                assertThrows(ConfigException.class, () -> InitialCluster.check(config(args)))
                         .getMessage());
     }
 
     @Test // OP-33 (b): names are compared by address
     void localhostAndLoopbackAddress_match() {
-        assertDoesNotThrow(() -> InitialCluster.of(config("--initial-cluster=default=http://127.0.0.1:2380")));
+        assertDoesNotThrow(() -> InitialCluster.check(config("--initial-cluster=default=http://127.0.0.1:2380")));
     }
 
     @ParameterizedTest // OP-93

@@ -1,10 +1,13 @@
 package io.actd.node.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.bootstrap.ClusterDescription;
+import com.google.common.collect.Iterables;
+import io.actd.actors.bootstrap.StartFlags;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
@@ -21,38 +24,24 @@ class InitialClusterTest {
     private static final String THREE =
             "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3";
 
-    private static InitialCluster cluster(String... args) throws Exception {
-        return InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))));
+    private static NodeConfig config(String... args) throws Exception {
+        var config = NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args)));
+        InitialCluster.check(config);
+        return config;
     }
 
-    private static InitialCluster joining() throws Exception {
-        return cluster("--name=c", THREE, "--initial-cluster-state=existing");
-    }
-
-    private static Member member(long id, String... peerUrls) {
-        return Member.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls)).build();
-    }
-
-    private static String joinError(ClusterDescription running) throws Exception {
-        var joining = joining();
-        return assertThrows(ConfigException.class, () -> joining.joinIdentity(running))
-                .getMessage();
+    static List<Member> initialMembers(NodeConfig config) {
+        return ((StartFlags.Manual) InitialCluster.startFlags(config).mode()).initialMembers();
     }
 
     @Test
     void initialMembers_computeTheSameIds() throws Exception {
-        var a = cluster("--name=a", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:1")
-                .bootstrapIdentity();
-        var b = cluster("--name=b", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:2")
-                .bootstrapIdentity();
-        assertEquals(a.members(), b.members());
-        assertEquals(a.clusterId(), b.clusterId());
-        assertEquals(3, a.members().size());
-        assertEquals("b", b.self().getName());
+        var members = initialMembers(config("--name=a", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:1"));
         assertEquals(
-                MemberIds.initial(List.of("http://127.0.0.1:2"), "etcd-cluster"),
-                b.self().getID());
-        assertEquals(Start.BOOTSTRAP, a.start());
+                members, initialMembers(config("--name=b", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:2")));
+        assertEquals(3, members.size());
+        for (var member : members)
+            assertEquals(MemberIds.initial(member.getPeerURLsList(), "etcd-cluster"), member.getID());
     }
 
     @Test
@@ -79,90 +68,34 @@ class InitialClusterTest {
     }
 
     @Test
-    void anotherToken_isAnotherCluster() throws Exception {
-        var at = "--initial-advertise-peer-urls=http://127.0.0.1:1";
-        var one = cluster("--name=a", THREE, at).bootstrapIdentity();
-        var other = cluster("--name=a", THREE, at, "--initial-cluster-token=x").bootstrapIdentity();
-        assertEquals(false, one.clusterId() == other.clusterId());
-        assertEquals(false, one.self().getID() == other.self().getID());
+    void anotherToken_givesOtherIds() throws Exception {
+        assertNotEquals(initialMembers(config()), initialMembers(config("--initial-cluster-token=x")));
     }
 
     @Test
     void oneNameWithTwoUrls_isOneMember() throws Exception { // spec operations.md
-        var cluster = cluster(
+        var config = config(
                 "--name=a",
                 "--initial-cluster=a=http://127.0.0.1:9,a=http://127.0.0.1:1,b=http://127.0.0.1:2",
                 "--initial-advertise-peer-urls=http://127.0.0.1:1,http://127.0.0.1:9");
-        var self = cluster.bootstrapIdentity().self();
+        var self = Iterables.find(
+                initialMembers(config), member -> member.getName().equals("a"));
         assertEquals(List.of("http://127.0.0.1:1", "http://127.0.0.1:9"), self.getPeerURLsList());
-        assertEquals(
-                List.of("http://127.0.0.1:2"),
-                cluster.peerUrls().stream().map(List::getFirst).toList());
+        assertEquals(List.of("http://127.0.0.1:2"), InitialCluster.otherPeerUrls(config));
     }
 
     @Test
-    void joiningMember_isIdentifiedByPeerUrls() throws Exception {
-        var running = new ClusterDescription(
-                7,
-                "3.6.0",
-                List.of(
-                        member(1, "http://localhost:2"), // the same address under another name
-                        member(2, "http://127.0.0.1:3"),
-                        member(3, "http://127.0.0.1:1")));
-        var identity = joining().joinIdentity(running);
-        assertEquals(2, identity.self().getID());
-        assertEquals("c", identity.self().getName());
-        assertEquals(7, identity.clusterId());
-        assertEquals(Start.JOIN, identity.start());
-        assertEquals(running.members(), identity.members());
-    }
-
-    @Test
-    void membershipDiffersFromFlags_isRejected() throws Exception {
-        var two = new ClusterDescription(
-                7, "", List.of(member(1, "http://127.0.0.1:1"), member(2, "http://127.0.0.1:2")));
-        assertEquals(
-                "error validating peerURLs {ClusterID:7 Members:["
-                        + "&{ID:1 RaftAttributes:{PeerURLs:[http://127.0.0.1:1] IsLearner:false} Attributes:{Name: ClientURLs:[]}} "
-                        + "&{ID:2 RaftAttributes:{PeerURLs:[http://127.0.0.1:2] IsLearner:false} Attributes:{Name: ClientURLs:[]}}"
-                        + "] RemovedMemberIDs:[]}: member count is unequal",
-                joinError(two));
-        var mismatched = new ClusterDescription(
-                7,
-                "",
-                List.of(
-                        member(1, "http://127.0.0.1:1"),
-                        member(2, "http://127.0.0.1:2"),
-                        member(3, "http://127.0.0.1:4")));
-        var text = joinError(mismatched);
-        assertEquals(
-                "PeerURLs: no match found for existing member (3, [http://127.0.0.1:4]), last resolver error (none)",
-                text.substring(text.indexOf("PeerURLs: no match")));
-    }
-
-    @Test
-    void moreLearnersThanAllowed_areNotJoined() throws Exception { // spec OP-36
-        var learners = new ClusterDescription(
-                7,
-                "",
-                List.of(
-                        member(1, "http://127.0.0.1:1"),
-                        learner(2, "http://127.0.0.1:2"),
-                        learner(3, "http://127.0.0.1:3")));
-        assertEquals("membership: too many learner members in cluster", joinError(learners));
-        var allowed = cluster("--name=c", THREE, "--initial-cluster-state=existing", "--max-learners=2");
-        assertEquals(3, allowed.joinIdentity(learners).self().getID());
-    }
-
-    private static Member learner(long id, String peerUrl) {
-        return member(id, peerUrl).toBuilder().setIsLearner(true).build();
+    void sameAddressUnderAnotherName_matches() throws Exception {
+        var same = ((StartFlags.Manual) InitialCluster.startFlags(config()).mode()).sameAddresses();
+        assertTrue(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:2")));
+        assertFalse(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:3")));
     }
 
     @Test
     void unresolvableHost_isRejected() { // spec OP-33 b
         var error = assertThrows(
                 ConfigException.class,
-                () -> cluster(
+                () -> config(
                         "--name=a",
                         "--initial-cluster=a=http://nowhere.invalid:1",
                         "--initial-advertise-peer-urls=http://127.0.0.1:1"));

@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
 import io.actd.node.config.NodeConfig;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.state.cluster.ClusterTable;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
@@ -28,12 +33,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -128,6 +136,47 @@ class ManagedLifecycleTest {
         var survivor = start(1, "force-new-cluster", "true");
         startAll(0, 2);
         await("three voters", () -> table(survivor).membership().voters().size() == 3);
+    }
+
+    @Test
+    void membersFromOneImageSwapAddressesAndMove_electALeaderAndRecordTheirUrls() throws Exception {
+        common.put("initial-members", "m0,m1,m2");
+        for (int i = 0; i < 3; i++) { // the same random numbers give the same identity
+            var image = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
+            DiskIdentity.claim(
+                    image,
+                    Files.createDirectories(dir.resolve("m" + i + "/member")).resolve("wal"),
+                    "m0");
+        }
+        startAll(0, 1, 2).parallelStream().forEach(Node::stop);
+
+        // The voter m2 stays down, m1 takes its address, and m0 moves to one that no flag names.
+        var first = threads.submit(() -> start(0, "listen-peer-urls", url(3)));
+        var second = start(1, "listen-peer-urls", url(2));
+        var expected = Map.of("m0", List.of(url(3)), "m1", List.of(url(2)), "m2", List.of());
+        await(
+                "the new URLs",
+                () -> expected.equals(table(second).all().stream()
+                        .collect(Collectors.toMap(Member::getName, Member::getPeerURLsList))));
+        var readyz = first.get().clientUrls().getFirst() + "/readyz";
+        await("ready", () -> status(readyz) == 200);
+    }
+
+    @Test
+    void movedAndAdvertisesAUrlThatLeadsNowhere_servesButIsNotReady() throws Exception {
+        common.put("initial-members", "m0,m1,m2");
+        startAll(0, 1, 2).getLast().stop();
+        var moved = start(2, "listen-peer-urls", url(3), "initial-advertise-peer-urls", url(4));
+        var readyz = moved.clientUrls().getFirst() + "/readyz";
+        assertEquals(
+                List.of(503, 503, 200),
+                Stream.of("", "/membership", "?exclude=membership")
+                        .map(suffix -> status(readyz + suffix))
+                        .toList());
+        assertEquals(
+                List.of(url(2)),
+                Objects.requireNonNull(table(moved).find(moved.member().memberId()))
+                        .getPeerURLsList());
     }
 
     @Test

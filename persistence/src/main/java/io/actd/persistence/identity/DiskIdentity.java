@@ -28,8 +28,13 @@ import org.jspecify.annotations.Nullable;
  * @param disk a random unsigned 64-bit id, never 0
  * @param used true once the disk has a WAL
  * @param incarnation the cluster incarnation to which the WAL belongs or is about to belong
+ * @param name the name of the process that has {@linkplain #claim claimed} the disk; null if none has, and once the disk has a WAL
  */
-public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
+public record DiskIdentity(
+        long disk,
+        boolean used,
+        Incarnation incarnation,
+        @Nullable String name) {
     private static final String NAME = "disk.json";
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -50,13 +55,14 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
             @Nullable String history,
             long sinceMillis,
             @Nullable Map<String, String> founders,
+            @Nullable String name,
             @Nullable String crc32) {
         /** Returns a copy with the checksum of all other fields. */
         JsonForm withChecksum() {
             var crc = new CRC32();
-            var all = new JsonForm(disk, used, history, sinceMillis, founders, null).toJson();
+            var all = new JsonForm(disk, used, history, sinceMillis, founders, name, null).toJson();
             crc.update(all.getBytes(StandardCharsets.UTF_8));
-            return new JsonForm(disk, used, history, sinceMillis, founders, Long.toHexString(crc.getValue()));
+            return new JsonForm(disk, used, history, sinceMillis, founders, name, Long.toHexString(crc.getValue()));
         }
 
         String toJson() {
@@ -68,6 +74,11 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
         }
     }
 
+    /** Creates an identity that no process has claimed. */
+    public DiskIdentity(long disk, boolean used, Incarnation incarnation) {
+        this(disk, used, incarnation, null);
+    }
+
     /**
      * Returns the identity of the disk with this WAL directory, and durably creates one if there is none. Blocking I/O.
      *
@@ -77,20 +88,32 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
         var existing = read(environment.disk(), walDir);
         if (!Wal.exists(environment.disk(), walDir)) {
             if (existing != null && !existing.used) return existing;
-            return generate(environment).write(environment, walDir);
+            return generate(environment, null).write(environment, walDir);
         }
         if (existing != null && existing.used) return existing;
         if (existing == null && environment.disk().exists(file(walDir))) {
             // The WAL does not record its incarnation, so without the file this member might join a different one.
             throw new LogRollbackException(file(walDir) + " is corrupt: its checksum does not match");
         }
-        var identity = existing == null ? generate(environment) : existing;
+        var identity = existing == null ? generate(environment, null) : existing;
         return identity.withLog(Wal.readMetadata(environment.disk(), walDir).clusterId(), environment, walDir);
     }
 
-    /** Generates a new identity without writing it. */
-    public static DiskIdentity generate(Environment environment) {
-        return new DiskIdentity(random(environment), false, Incarnation.UNKNOWN);
+    /**
+     * Returns the identity of a disk without a WAL for the process of this name, and durably creates one if necessary. Blocking I/O.
+     *
+     * <p>An identity that was created under another name is replaced. It may be a copy, as on machines that were made from one image.
+     */
+    public static DiskIdentity claim(Environment environment, Path walDir, String name) {
+        var existing = read(environment.disk(), walDir);
+        if (existing != null && name.equals(existing.name)) return existing;
+        var found = existing == null || existing.used ? Incarnation.UNKNOWN : existing.incarnation;
+        return new DiskIdentity(random(environment), false, found, name).write(environment, walDir);
+    }
+
+    /** Generates a new identity for the process of this name, if there is one, without writing it. */
+    public static DiskIdentity generate(Environment environment, @Nullable String name) {
+        return new DiskIdentity(random(environment), false, Incarnation.UNKNOWN, name);
     }
 
     /** Durably records that the disk now has a WAL of the given cluster. */
@@ -101,7 +124,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
 
     /** Durably records the incarnation that the disk is about to join. */
     public DiskIdentity withIncarnation(Incarnation next, Environment environment, Path walDir) {
-        return new DiskIdentity(disk, used, next).write(environment, walDir);
+        return new DiskIdentity(disk, used, next, name).write(environment, walDir);
     }
 
     private static long random(Environment environment) {
@@ -127,7 +150,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
             if (stored.founders != null)
                 stored.founders.forEach((id, disk) -> initialDisks.put(parseHex(id), parseHex(disk)));
             var incarnation = new Incarnation(parseHex(stored.history), stored.sinceMillis, initialDisks);
-            return new DiskIdentity(parseHex(stored.disk), stored.used, incarnation);
+            return new DiskIdentity(parseHex(stored.disk), stored.used, incarnation, stored.name);
         } catch (JsonProcessingException | NumberFormatException e) {
             return null;
         }
@@ -146,6 +169,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
                         MemberIds.hex(incarnation.id()),
                         incarnation.sinceMillis(),
                         initialDisks,
+                        name,
                         null)
                 .withChecksum();
         TextFiles.replace(environment, file(walDir), stored.toJson() + "\n");

@@ -1,8 +1,6 @@
 package io.actd.persistence.identity;
 
-import io.actd.persistence.state.cluster.MemberIds;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Identifies one incarnation of a cluster: everything it has committed since its first entry. After disaster recovery
@@ -21,9 +19,9 @@ public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisk
         initialDisks = Map.copyOf(initialDisks);
     }
 
-    /** Returns the incarnation of a new cluster. All initial members compute the same id. */
-    public static Incarnation bootstrapped(Map<Long, Long> initialDisks, long nowMillis) {
-        return new Incarnation(MemberIds.cluster(new TreeMap<>(initialDisks).values()), nowMillis, initialDisks);
+    /** Returns whether it began with a restore, a conversion or {@code --force-new-cluster}, and so continues older data. */
+    public boolean isRecovered() {
+        return sinceMillis != 0 && initialDisks.isEmpty();
     }
 
     /** Returns the incarnation of a cluster that was bootstrapped by a version without incarnations. */

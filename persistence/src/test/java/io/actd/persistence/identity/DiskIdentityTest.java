@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A disk keeps its identity for as long as it keeps its log (ADR 8). */
 class DiskIdentityTest {
-    private static final Incarnation INCARNATION = Incarnation.bootstrapped(Map.of(1L, 11L, -2L, 12L), 1234);
+    private static final Incarnation INCARNATION = new Incarnation(5, 1234, Map.of(1L, 11L, -2L, 12L));
 
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
@@ -48,6 +48,18 @@ class DiskIdentityTest {
         var first = identity();
         assertFalse(first.used());
         assertEquals(first, identity());
+    }
+
+    @Test
+    void machinesMadeFromOneImage_getIdentitiesOfTheirOwn() {
+        var image = DiskIdentity.claim(environment, walDir(), "m1").withIncarnation(INCARNATION, environment, walDir());
+        assertEquals(image, DiskIdentity.claim(environment, walDir(), "m1"));
+        var copy = DiskIdentity.claim(environment, walDir(), "m2");
+        assertNotEquals(image.disk(), copy.disk());
+        assertEquals(INCARNATION, copy.incarnation());
+
+        createLog();
+        assertEquals(new DiskIdentity(copy.disk(), true, INCARNATION), identity(), "release 0.2.0 cannot read a name");
     }
 
     @Test

@@ -154,8 +154,9 @@ public record Plan(
     private static List<Fault> faults(SplittableRandom random, int members, int joining, Duration load) {
         var faults = new ArrayList<>(FaultGenerator.mixed(random, members + joining, load));
         faults.addAll(FaultGenerator.growth(random, joining, load));
-        faults.addAll(FaultGenerator.lostDisks(
-                random, members + joining, load)); // drawn last, so that existing seeds keep their other faults
+        faults.addAll(FaultGenerator.lostDisks(random, members + joining, load));
+        // Drawn last, so that existing seeds keep their other faults.
+        faults.addAll(FaultGenerator.addresses(random, members + joining, load));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }

@@ -60,7 +60,7 @@ class SimulationTest {
                     1795344202301L, 1), // LinearizabilityCheckerTest: too many writes of unknown outcome for the search
             Plan.mixed(
                     3016551,
-                    3), // BootstrapOrJoinTest: a disk rolled back to before it joined waited forever to be registered
+                    3), // ManualJoinTest: a disk rolled back to before it joined waited forever to be registered
             Plan.managed(100198), // a bug of the checker: one of three voters was replaced while five were wanted
             Plan.managed(102256), // LogInvariantsTest: an acknowledgement was sent after its entries were overwritten
             Plan.mixed(102997, 1), // a bug of the simulation: the engine forgot the error of a compaction

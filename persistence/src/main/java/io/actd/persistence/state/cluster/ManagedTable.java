@@ -49,6 +49,24 @@ public final class ManagedTable {
         return current.getDrainedList().contains(name);
     }
 
+    /**
+     * Returns whether the leader is to promote this replica, or another, because the cluster has too few voters. While managed
+     * membership is paused, that applies only to a replica that has replaced a lost disk and has not had a vote since.
+     */
+    public boolean promotes(long replicaId, int voters) {
+        var state = current;
+        return voters < state.getSettings().getVoters()
+                && (!state.getSettings().getPaused() || replacesLostDisk(state, replicaId));
+    }
+
+    /** Returns whether the latest change of this member was that it joined in place of a member whose disk was lost. */
+    public static boolean replacesLostDisk(ManagedMembership state, long memberId) {
+        return state.getEventsList().reversed().stream()
+                .filter(event -> event.getMemberId() == memberId)
+                .limit(1)
+                .anyMatch(event -> event.getCause() == MembershipEvent.Cause.LOST_DISK);
+    }
+
     /** Returns a member's zone; empty if it has none, or has not reported it yet. */
     public String zoneOf(long memberId) {
         return current.getZonesOrDefault(memberId, "");

@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.actd.actors.bootstrap.JoinCodec;
-import io.actd.actors.bootstrap.JoinMessage;
+import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.fuzzing.MessageGenerator;
 import io.actd.protocol.ServerVersion;
@@ -95,9 +94,10 @@ class PeerFrameFuzzTest extends FuzzTarget {
 
     private static boolean isClusterInfo(byte[] input) {
         try {
-            var response = JoinCodec.decode(ClusterInfoResponse.parseFrom(input));
-            assertEquals(response, JoinCodec.decode(JoinCodec.encode(response)));
-            return !(response instanceof JoinMessage.NotReady);
+            var response = ClusterInfoResponse.parseFrom(input);
+            var cluster = ClusterDescription.of(response);
+            assertEquals(cluster, ClusterDescription.of(cluster.toResponse().build()));
+            return response.hasIncarnation() || response.hasBootstrapping();
         } catch (InvalidProtocolBufferException rejected) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.actd.simulation.check;
 
+import io.actd.persistence.state.cluster.ManagedTable;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipEvent.Action;
 import io.actd.simulation.cluster.Host;
@@ -94,7 +95,10 @@ public final class MembershipChecker {
         if (action == Action.REMOVE && before.voters().contains(event.getMemberId()))
             onViolation.accept("VOTERS_KEPT" + change);
         if (action == Action.PROMOTE && surplus > 0) onViolation.accept("ONE_MOVE_AT_A_TIME" + change);
-        if (before.managed().getSettings().getPaused() && before.managed().getMovingFrom() == 0)
+        boolean restoresVote = action == Action.PROMOTE
+                && surplus < 0
+                && ManagedTable.replacesLostDisk(before.managed(), event.getMemberId());
+        if (before.managed().getSettings().getPaused() && before.managed().getMovingFrom() == 0 && !restoresVote)
             onViolation.accept("PAUSE_HOLDS" + change);
     }
 

@@ -22,6 +22,13 @@ public final class MembershipGoal {
                     || state.members().stream().noneMatch(member -> member.getID() == host.memberId()))
                 return host.name() + " is not a serving member";
         }
+        for (var host : running) {
+            var advertised = List.of(host.addresses().advertised());
+            if (state.members().stream()
+                    .noneMatch(member -> member.getID() == host.memberId()
+                            && member.getPeerURLsList().equals(advertised)))
+                return "the peer URL of " + host.name() + " is not recorded";
+        }
         if (state.members().size() != running.size()) return "a dead member remains";
         if (state.voters().size() != state.wantedVoters()) return state.wantedVoters() + " voters are wanted";
         var zones = running.stream().filter(state::isVoter).map(Host::zone).toList();

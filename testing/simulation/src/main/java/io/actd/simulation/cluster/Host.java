@@ -1,7 +1,6 @@
 package io.actd.simulation.cluster;
 
-import io.actd.actors.bootstrap.JoinMessage;
-import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
+import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.testkit.SimulatedDisk;
@@ -76,13 +75,18 @@ public final class Host {
     private MemberConfig flags;
 
     private MemberConfig config;
+    private Addresses addresses;
+
+    /** The members in the flags of a host that an operator has added; null for an initial member. */
+    private @Nullable List<Member> addedTo;
+
     private @Nullable MemberInstance instance;
+    private boolean superseded;
     private boolean inService = true;
     private boolean hasJoined;
     private boolean poweredOff;
     private boolean exitAllowed;
     private boolean lostState;
-    private boolean diskWasRestored;
     private boolean ignoresDiskIdentity;
     private boolean smallBudgets;
     private long failuresAtStart;
@@ -104,6 +108,8 @@ public final class Host {
         this.name = config.self().getName();
         this.config = config;
         this.flags = config;
+        var url = config.self().getPeerURLsList().stream().findFirst().orElse(Addresses.UNRESOLVABLE);
+        this.addresses = new Addresses(url, url, null);
         this.queue = queue;
         this.random = random;
         this.listener = listener;
@@ -134,6 +140,22 @@ public final class Host {
     /** Identifies the host in network faults. In a managed cluster, where member ids change often, it is constant. */
     public long address() {
         return isManaged() ? flags.self().getID() : memberId();
+    }
+
+    /** The peer addresses of the host. */
+    public Addresses addresses() {
+        return addresses;
+    }
+
+    /** Changes the peer addresses of a host on which no process runs. */
+    public void setAddresses(Addresses changed) {
+        if (isRunning()) throw new IllegalStateException(name + " is running");
+        addresses = changed;
+    }
+
+    @Nullable
+    List<Member> addedTo() {
+        return addedTo;
     }
 
     /** The zone of the host; empty if it has none. */
@@ -190,6 +212,10 @@ public final class Host {
         if (isRunning()) throw new IllegalStateException(name + " is running");
         config = config.rejoinAs(id, members);
         flags = flags.rejoinAs(id, flags.initialMembers());
+        addedTo = members.stream()
+                .map(member ->
+                        member.getID() == id ? member.toBuilder().setName(name).build() : member)
+                .toList();
         disk.replace();
         inService = true;
         hasJoined = false;
@@ -290,40 +316,54 @@ public final class Host {
         return smallBudgets;
     }
 
-    /** Returns what the peer port responds to a query about the cluster and one of its members. */
-    public DescribeResponse describe(long memberId) {
-        return describe(memberId, 0);
+    /** Returns what the peer port would respond to a request about this member. It is not ready unless the member can describe its cluster. */
+    public ClusterInfoResponse describe(long memberId) {
+        var opened = openedApi();
+        if (opened == null) return ClusterInfoResponse.getDefaultInstance();
+        var request = ClusterInfoRequest.newBuilder().setAbout(memberId).build();
+        return ClusterInfoService.describe(opened, api() != null, request).build();
     }
 
-    DescribeResponse describe(long memberId, long replacement) {
-        return instance == null ? JoinMessage.NotReady.INSTANCE : instance.describe(memberId, replacement);
+    /** Returns whether the member serves, and reports that the next step of a rollout is safe. */
+    public boolean isReady() {
+        return api() != null && instance != null && instance.isReady();
     }
 
-    /** Serves the query of a process with managed membership; null if no such process runs here. */
-    @Nullable
-    ClusterInfoResponse respond(ClusterInfoRequest request) {
-        return instance == null ? null : instance.respond(request);
+    /** Stops a member that has bootstrapped a cluster that exists already. Its next start joins that cluster. */
+    void onSuperseded() {
+        superseded = true;
+        stop(ExitCause.STOPPED);
+    }
+
+    /** Returns whether a member on this host has ever stopped because its cluster was a duplicate. */
+    public boolean wasSuperseded() {
+        return superseded;
     }
 
     /** Restarts the process, which then asks a managed cluster for a new member id. */
     void rejoin() {
         stop(ExitCause.STOPPED);
-        if (shouldRun()) start(true);
+        if (shouldRun()) start(MemberInstance.Mode.REJOIN);
     }
 
     /** Starts a process; none may be running. */
     public void start() {
-        start(false);
+        start(MemberInstance.Mode.NORMAL);
     }
 
-    private void start(boolean rejoin) {
+    /** Starts a process with {@code --force-new-cluster}; none may be running. */
+    public void startAsNewCluster() {
+        start(MemberInstance.Mode.FORCE_NEW_CLUSTER);
+    }
+
+    private void start(MemberInstance.Mode mode) {
         if (isRunning()) throw new IllegalStateException(name + " is already running");
         failuresAtStart = disk.failures();
         ioErrorsAtStart = disk.ioErrors();
         instance = newInstance(name, disk);
         crashes.arm(instance);
         trace("starts");
-        instance.start(rejoin);
+        instance.start(mode);
     }
 
     /**
@@ -433,7 +473,6 @@ public final class Host {
     private void restoreDisk(FaultyDisk.Image image, ExitCause cause) {
         stop(cause);
         disk.restore(image);
-        diskWasRestored = true;
         onDiskReplaced();
     }
 
@@ -449,11 +488,6 @@ public final class Host {
     private void onDiskReplaced() {
         lostState = true;
         listener.onDiskReplaced(this);
-    }
-
-    /** Only a member whose old disk came back can have been replaced without knowing it. */
-    boolean mayHaveBeenReplaced() {
-        return diskWasRestored;
     }
 
     /** Returns true from the loss of the disk until the member is a voter again and knows a leader, or has rejoined a managed cluster. */

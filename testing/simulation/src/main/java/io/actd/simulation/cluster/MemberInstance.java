@@ -1,9 +1,7 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.bootstrap.ClusterInfoService;
-import io.actd.actors.bootstrap.JoinMessage;
-import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
+import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.guardian.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -16,9 +14,10 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.simulation.scheduler.ObservedJournal;
@@ -27,8 +26,10 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,7 +41,7 @@ import scala.concurrent.ExecutionContext;
 
 /**
  * One run of a member, from the start of its process to its exit. It does what {@code node} does in production: it
- * bootstraps or joins if there is no WAL, starts the actor system, and notices when the member was replaced.
+ * runs the start protocol, and starts the actor system.
  */
 final class MemberInstance {
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
@@ -56,8 +57,13 @@ final class MemberInstance {
 
     private static final long SMALL_PROPOSALS_BYTES = 8 << 10;
 
-    /** How often a member without a leader asks its peers whether it was replaced. */
-    private static final long REPLACEMENT_POLL_NANOS = 3_000_000_000L;
+    /** How the process uses the files on its disk. */
+    enum Mode {
+        NORMAL,
+        /** It gives up its member, and joins under a new ID. */
+        REJOIN,
+        FORCE_NEW_CLUSTER
+    }
 
     private final Host host;
     private final Peers peers;
@@ -67,11 +73,10 @@ final class MemberInstance {
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
     private CompletableFuture<SimulatedServer> server = new CompletableFuture<>();
 
-    /** Null if the process started with a WAL. */
-    private @Nullable BootstrappingProcess bootstrap;
+    /** Null until the process listens, and in a clone. */
+    private @Nullable SimulatedStart start;
 
     private @Nullable ActorSystem<Member.Command> actors;
-    private @Nullable ManagedProcess managed;
     private boolean stopping;
 
     MemberInstance(Host host, Peers peers, VirtualProcess process, FaultyDisk disk, SplittableRandom random) {
@@ -155,18 +160,21 @@ final class MemberInstance {
         return ready.isDone() ? ready.join().failure() : null;
     }
 
-    /** Serves a peer's query; {@code replacement} is the new disk of a member that lost its disk, or 0. */
-    DescribeResponse describe(long memberId, long replacement) {
-        var member = opened.getNow(null);
-        if (member == null) return bootstrap == null ? JoinMessage.NotReady.INSTANCE : bootstrap.response();
-        if (replacement != 0)
-            process.submit("api", () -> ClusterInfoService.registerDisk(member, memberId, replacement));
-        return ClusterInfoService.response(member, api(), memberId, replacement, 0);
+    /** Answers the request of another process. */
+    CompletionStage<ClusterInfoResponse> onRequest(ClusterInfoRequest request) {
+        return driver().onRequest(request);
     }
 
-    @Nullable
-    ClusterInfoResponse respond(ClusterInfoRequest request) {
-        return managed == null ? null : managed.respond(request);
+    private StartDriver driver() {
+        return Objects.requireNonNull(start).driver;
+    }
+
+    boolean isListening() {
+        return start != null;
+    }
+
+    boolean isReady() {
+        return start != null && start.isReady();
     }
 
     boolean wasRemoved() {
@@ -174,14 +182,28 @@ final class MemberInstance {
         return member != null && member.state().members().wasRemoved(member.memberId());
     }
 
-    /** @param rejoin see {@link ManagedProcess#start} */
-    void start(boolean rejoin) {
-        if (host.isManaged()) managed = new ManagedProcess(host, this, environment);
+    void start(Mode mode) {
         process.submit(
                 "start",
                 () -> exitOnFailure(() -> {
-                    if (managed == null) bootstrapOrRestart();
-                    else managed.start(rejoin);
+                    start = new SimulatedStart(host, this, environment, mode == Mode.FORCE_NEW_CLUSTER);
+                    var flags = host.flags();
+                    if (mode == Mode.REJOIN
+                            || MarkerFile.SUPERSEDED
+                                    .read(environment.disk(), flags.dataDir())
+                                    .isPresent()) {
+                        driver().rejoin(List.of());
+                    } else if (Wal.exists(environment.disk(), flags.walDir())) {
+                        var wal = readWal();
+                        driver().restart(wal);
+                        run(configOf(
+                                wal,
+                                mode == Mode.FORCE_NEW_CLUSTER
+                                        ? MemberConfig.Start.FORCE_NEW_CLUSTER
+                                        : MemberConfig.Start.JOIN));
+                    } else {
+                        driver().start();
+                    }
                 }));
     }
 
@@ -191,37 +213,25 @@ final class MemberInstance {
             var dependencies = new MemberDependencies(
                     environment, storage(), peers.network().sendOnly(process), MemberMetrics.NONE);
             SimulatedSystem.create(
-                    process, Member.create(configFromWal(), dependencies, api -> {}, ready), ObservedJournal.NO_OP);
+                    process,
+                    Member.create(configOf(readWal(), MemberConfig.Start.JOIN), dependencies, api -> {}, ready),
+                    ObservedJournal.NO_OP);
         });
     }
 
-    private void bootstrapOrRestart() {
-        var walDir = host.flags().walDir();
-        if (Wal.exists(environment.disk(), walDir)) {
-            run(configFromWal());
-            return;
+    /** Reads the IDs from the WAL. If the WAL is unreadable, the member itself will fail to start. */
+    private WalMetadata readWal() {
+        try {
+            return Wal.readMetadata(environment.disk(), host.flags().walDir());
+        } catch (CorruptWalException unreadable) {
+            return new WalMetadata(host.memberId(), host.config().clusterId());
         }
-        var identity = DiskIdentity.of(environment, walDir);
-        bootstrap = new BootstrappingProcess(
-                peers,
-                process,
-                identity,
-                (config, incarnation) -> exitOnFailure(() -> {
-                    identity.withIncarnation(incarnation, environment, walDir);
-                    run(config);
-                }));
-        bootstrap.query();
     }
 
-    /** Reads the member id from the WAL. If the WAL is unreadable, the member itself will fail to start. */
-    private MemberConfig configFromWal() {
-        try {
-            long memberId =
-                    Wal.readMetadata(environment.disk(), host.flags().walDir()).memberId();
-            return host.flags().rejoinAs(memberId, List.of());
-        } catch (CorruptWalException unreadable) {
-            return host.config();
-        }
+    private MemberConfig configOf(WalMetadata wal, MemberConfig.Start how) {
+        var flags = host.flags();
+        return flags.withIdentity(
+                flags.self().toBuilder().setID(wal.memberId()).build(), wal.clusterId(), how, List.of());
     }
 
     /** Runs a step that precedes the actor system. */
@@ -235,7 +245,7 @@ final class MemberInstance {
         }
     }
 
-    /** Exits before the actor system has started. */
+    /** Exits for a reason outside the actor system. */
     void fail(RuntimeException reason) {
         ready.completeExceptionally(reason);
         host.onMemberExit(this);
@@ -243,9 +253,11 @@ final class MemberInstance {
 
     void run(MemberConfig config) {
         var walListener = host.onMemberStart(config);
-        if (managed == null && host.mayHaveBeenReplaced()) pollForReplacement();
-        var dependencies =
-                new MemberDependencies(environment, storage(), peers.network().of(process), MemberMetrics.NONE);
+        var dependencies = new MemberDependencies(
+                environment,
+                storage(),
+                peers.network().of(process, host.addresses().listen()),
+                MemberMetrics.NONE);
         var guardian = Member.create(config, dependencies, this::onOpened, ready);
         var system = SimulatedSystem.create(process, guardian, walListener);
         actors = system;
@@ -265,20 +277,7 @@ final class MemberInstance {
     private void onOpened(MemberApi api) {
         opened.complete(api);
         host.disk().onFilesOpened();
-    }
-
-    private void pollForReplacement() {
-        process.after(REPLACEMENT_POLL_NANOS, "replaced?", () -> {
-            var api = opened.getNow(null);
-            boolean hasLeader = api != null && api.status().hasLeader();
-            if (!hasLeader && peers.all().stream().anyMatch(this::reportsReplacement)) host.discardData();
-            else pollForReplacement();
-        });
-    }
-
-    private boolean reportsReplacement(Host peer) {
-        return peers.isReachable(peer)
-                && peer.describe(host.memberId()) instanceof JoinMessage.Described described
-                && described.isReplaced(host.config().self().getPeerURLsList());
+        driver().onOpened(api);
+        ready.thenRun(driver()::onCaughtUp);
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerNetwork;
@@ -9,13 +10,12 @@ import io.actd.actors.peer.Reachability;
 import io.actd.raft.Message;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,7 +29,7 @@ public final class SimulatedNetwork {
     private static final long MEAN_LATENCY_NANOS = 500_000;
 
     /** The process that currently listens under a member id. */
-    private record Endpoint(VirtualProcess process, PeerListener listener) {}
+    private record Endpoint(VirtualProcess process, PeerListener listener, Transport transport) {}
 
     /** One direction between two {@linkplain Host#address addresses}. */
     public record Link(long from, long to) {}
@@ -52,6 +52,7 @@ public final class SimulatedNetwork {
     /** In order of creation, so that random choices are always made in the same order. */
     private final List<NetworkFaultWindow> windows = new ArrayList<>();
 
+    private long distanceNanos;
     private long delivered;
     private long lost;
 
@@ -63,21 +64,31 @@ public final class SimulatedNetwork {
         this.wire = new VirtualProcess("net", queue, 1);
     }
 
-    /** Returns the network for a member's process. */
-    public PeerNetwork of(VirtualProcess process) {
-        return (guardian, self, listener) -> open(process, self.memberId(), listener);
+    /** Returns the network for a member's process, which listens on this URL. */
+    public PeerNetwork of(VirtualProcess process, String url) {
+        return (guardian, self, listener) -> open(process, self, url, listener);
     }
 
     /** Returns the network for a process at an unknown address: it can send messages, but receives none. */
     PeerNetwork sendOnly(VirtualProcess process) {
-        return (guardian, self, listener) -> new Transport(process, message -> {});
+        return (guardian, self, listener) -> new Transport(process, self, Addresses.UNRESOLVABLE, message -> {});
     }
 
-    PeerTransport open(VirtualProcess process, long memberId, PeerListener listener) {
-        endpoints.put(memberId, new Endpoint(process, listener));
+    PeerTransport open(VirtualProcess process, PeerIdentity self, String url, PeerListener listener) {
+        var transport = new Transport(process, self, url, observer);
+        endpoints.put(self.memberId(), new Endpoint(process, listener, transport));
         // Its connections are new, so its messages may overtake those of the previous process.
-        lastArrival.keySet().removeIf(link -> link.from() == addressOf(memberId));
-        return new Transport(process, observer);
+        lastArrival.keySet().removeIf(link -> link.from() == addressOf(self.memberId()));
+        return transport;
+    }
+
+    /** Makes every message between two hosts take this much longer. */
+    public void setDistance(Duration latency) {
+        distanceNanos = latency.toNanos();
+    }
+
+    long distanceNanos() {
+        return distanceNanos;
     }
 
     /** Records where a member runs. By default, its id is its address. */
@@ -143,10 +154,17 @@ public final class SimulatedNetwork {
     private final class Transport implements PeerTransport {
         private final VirtualProcess process;
         private final MessageObserver observer;
-        private @Nullable Set<Long> members;
+        private final PeerIdentity self;
+        private final String url;
+        private final Map<Long, List<String>> foundUrls = new HashMap<>();
 
-        Transport(VirtualProcess process, MessageObserver observer) {
+        /** The peer URLs by member ID; null until the member has named its peers. */
+        private @Nullable Map<Long, List<String>> members;
+
+        Transport(VirtualProcess process, PeerIdentity self, String url, MessageObserver observer) {
             this.process = process;
+            this.self = self;
+            this.url = url;
             this.observer = observer;
         }
 
@@ -159,10 +177,10 @@ public final class SimulatedNetwork {
         private void sendNow(PeerMessage message) {
             if (!process.isAlive()) return;
             observer.onSent(message);
-            boolean known = members == null || members.contains(message.to());
+            boolean known = members == null || members.containsKey(message.to());
             if (!known) return;
             var active = windowsAffecting(message);
-            if (dropIfDisconnected(message) || any(active, NetworkFaultWindow::drops)) {
+            if (dropIfDisconnected(message) || !canConnect(message.to()) || any(active, NetworkFaultWindow::drops)) {
                 lost++;
                 return;
             }
@@ -170,14 +188,32 @@ public final class SimulatedNetwork {
             if (mayDuplicate(message) && any(active, NetworkFaultWindow::duplicates)) post(message, active);
         }
 
+        /** As with TCP, two processes of one incarnation have a connection if either dials the address of the other. */
+        private boolean canConnect(long peer) {
+            var endpoint = endpoints.get(peer);
+            if (endpoint == null || !endpoint.process.isAlive())
+                return true; // a process may start before the message arrives
+            var other = endpoint.transport;
+            return other.self.clusterId() == self.clusterId() && (dials(other) || other.dials(this));
+        }
+
+        private boolean dials(Transport other) {
+            long id = other.self.memberId();
+            return members == null
+                    || members.getOrDefault(id, List.of()).contains(other.url)
+                    || foundUrls.getOrDefault(id, List.of()).contains(other.url);
+        }
+
         @Override
         public void members(Collection<PeerAddress> now) {
-            members = now.stream().map(PeerAddress::memberId).collect(Collectors.toCollection(HashSet::new));
+            members = now.stream().collect(Collectors.toMap(PeerAddress::memberId, PeerAddress::peerUrls));
+            foundUrls.keySet().retainAll(members.keySet());
         }
 
         @Override
         public void introduce(PeerAddress peer) {
-            if (members != null) members.add(peer.memberId());
+            if (members != null) members.putIfAbsent(peer.memberId(), List.of());
+            foundUrls.put(peer.memberId(), peer.peerUrls());
         }
     }
 
@@ -210,7 +246,7 @@ public final class SimulatedNetwork {
 
     private void post(PeerMessage message, List<NetworkFaultWindow> active) {
         var link = linkOf(message);
-        long usual = MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
+        long usual = distanceNanos + MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
         long slow = active.stream().mapToLong(NetworkFaultWindow::delayNanos).sum();
         long arrival = queue.now() + usual + slow;
         if (!any(active, NetworkFaultWindow::reorders)) {

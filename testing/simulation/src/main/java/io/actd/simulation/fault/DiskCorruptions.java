@@ -1,6 +1,5 @@
 package io.actd.simulation.fault;
 
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
@@ -126,8 +125,9 @@ public final class DiskCorruptions {
      * voter.
      */
     private static boolean knowsTooFewVoters(Host host) {
-        return host.describe(host.memberId()) instanceof Described description
-                && description.cluster().members().stream()
+        var description = host.describe(host.memberId());
+        return description.getReady()
+                && description.getMembersList().stream()
                                 .filter(member -> !member.getIsLearner())
                                 .count()
                         < 3;

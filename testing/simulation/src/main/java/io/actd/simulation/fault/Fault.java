@@ -104,6 +104,14 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         /** All client calls to the host are lost; peer messages arrive. */
         DROP_CLIENT_CALLS,
 
+        /** The process advertises a peer URL that leads nowhere, and is restarted with the right one after the duration. */
+        ADDRESS_WRONG,
+        /** The process restarts at a new peer address, and that of the next host restarts at its former one. */
+        ADDRESS_REUSED,
+        /** The process and that of the next host restart at each other's peer address. */
+        ADDRESSES_SWAPPED,
+        /** All processes restart at new peer addresses. */
+        ADDRESSES_CHANGED,
         // Only with managed membership:
 
         /** The host loses power, and is not restarted. */
@@ -124,7 +132,7 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         DETECTOR_LIES,
         /** Each membership change within the duration gets the {@link ChangeFault} with this index. */
         FAULT_IN_CHANGE,
-        /** Empty processes with the flags of all hosts start in a separate network. Counts if they later detect the first cluster. */
+        /** Empty processes with the flags of all hosts start in a separate network. After half of the duration they discover the first cluster. Counts if they all stop. */
         SECOND_CLUSTER
     }
 

@@ -65,6 +65,7 @@ public final class FaultGenerator {
         if (kinds.contains(Kind.PROCESS_DIES)) kinds.add(Kind.PROCESS_STARTS);
         for (var fault : draw(kinds, random.nextLong(2_000_000_000L, 6_000_000_000L), hosts, duration, random))
             faults.add(fault.lasting(random.nextLong(15_000_000_000L)));
+        faults.addAll(addresses(random, hosts, duration));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }
@@ -113,6 +114,13 @@ public final class FaultGenerator {
         if (random.nextInt(4) != 0) return List.of();
         long meanGapNanos = 2_000_000_000L + random.nextLong(18_000_000_000L);
         return draw(randomSubset(DISK_LOSS_KINDS, random), meanGapNanos, members, duration, random);
+    }
+
+    /** Returns, for one seed in three, wrong, reused, swapped and changed peer addresses. */
+    public static List<Fault> addresses(SplittableRandom random, int hosts, Duration duration) {
+        if (hosts < 2 || random.nextInt(3) != 0) return List.of();
+        var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.ADDRESS_WRONG, Kind.ADDRESSES_CHANGED)), random);
+        return draw(kinds, random.nextLong(3_000_000_000L, 20_000_000_000L), hosts, duration, random);
     }
 
     /** Returns disk rollbacks, mixed with faults that do not change the leader. */

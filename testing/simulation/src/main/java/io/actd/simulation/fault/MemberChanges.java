@@ -1,13 +1,13 @@
 package io.actd.simulation.fault;
 
 import com.google.protobuf.Message;
-import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.state.cluster.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
@@ -107,7 +107,7 @@ public final class MemberChanges {
         host.allowExit();
         retryUntil(
                 id,
-                Described::removed,
+                ClusterInfoResponse::getRemoved,
                 api -> MemberRemoveRequest.newBuilder().setID(id).build(),
                 description -> decommissionLater(host, then));
     }
@@ -136,7 +136,7 @@ public final class MemberChanges {
         retryUntil(0, description -> findMember(description, ids).isPresent(), attempt, description -> {
             long id = findMember(description, ids).orElseThrow();
             addedIds.add(id);
-            host.recommission(id, description.cluster().members());
+            host.recommission(id, description.getMembersList());
             host.start();
             promote(host, id, then);
         });
@@ -157,16 +157,16 @@ public final class MemberChanges {
         return api != null && api.state().membership().contains(api.memberId()) ? api.memberId() : fallback;
     }
 
-    private static Optional<Long> findMember(Described description, List<Long> ids) {
-        return description.cluster().members().stream()
+    private static Optional<Long> findMember(ClusterInfoResponse description, List<Long> ids) {
+        return description.getMembersList().stream()
                 .map(Member::getID)
                 .filter(ids::contains)
                 .findFirst();
     }
 
-    private static boolean isVoter(Described description, long id) {
-        var members = description.cluster().members();
-        boolean isAwaited = description.cluster().disks().getOrDefault(id, id) == 0;
+    private static boolean isVoter(ClusterInfoResponse description, long id) {
+        var members = description.getMembersList();
+        boolean isAwaited = description.getDisksOrDefault(id, id) == 0;
         return !isAwaited && members.stream().anyMatch(member -> member.getID() == id && !member.getIsLearner());
     }
 
@@ -179,11 +179,12 @@ public final class MemberChanges {
      */
     private void retryUntil(
             long memberId,
-            Predicate<Described> applied,
+            Predicate<ClusterInfoResponse> applied,
             Function<MemberApi, Message> change,
-            Consumer<Described> then) {
+            Consumer<ClusterInfoResponse> then) {
         for (var host : hosts) {
-            if (host.describe(memberId) instanceof Described description && applied.test(description)) {
+            var description = host.describe(memberId);
+            if (description.getReady() && applied.test(description)) {
                 then.accept(description);
                 return;
             }

@@ -203,6 +203,8 @@ public final class Nemesis {
             case MEMBER_LEAVES -> changes.leave(host, () -> count(fault));
             case MEMBER_JOINS -> changes.join(fault.argument() % 2 == 0, () -> count(fault));
             case MEMBER_REPLACED -> changes.replace(host, fault.argument() % 2 == 0, () -> count(fault));
+            case ADDRESS_WRONG, ADDRESS_REUSED, ADDRESSES_SWAPPED, ADDRESSES_CHANGED ->
+                new AddressFaults(hosts, this).begin(fault, host);
             case PROCESS_DIES,
                     PROCESS_STARTS,
                     GRACEFUL_STOP,
@@ -214,7 +216,8 @@ public final class Nemesis {
                     FAULT_IN_CHANGE -> Objects.requireNonNull(managed).begin(fault, host);
             case SECOND_CLUSTER -> {
                 var second = new SecondCluster(hosts, queue);
-                undoAfter(fault, () -> countIf(second.meetFirstAndStop(), fault));
+                process.after(fault.durationNanos() / 2, "meet", second::meetFirst);
+                undoAfter(fault, () -> countIf(second.stop(), fault));
             }
         }
     }

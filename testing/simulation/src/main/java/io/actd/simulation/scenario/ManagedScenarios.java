@@ -47,8 +47,8 @@ final class ManagedScenarios {
         all.add(
                         "hidden-cluster",
                         "empty processes with the names of all members start where they cannot reach the cluster")
-                .managed(5, 5, 20)
-                .once(new Step(8_000, Kind.SECOND_CLUSTER, 0, 10_000))
+                .managed(5, 5, 34)
+                .once(new Step(8_000, Kind.SECOND_CLUSTER, 0, 24_000))
                 .requires(fault(Kind.SECOND_CLUSTER));
     }
 

@@ -2,6 +2,7 @@ package io.actd.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
@@ -30,15 +31,19 @@ class SimulatedNetworkTest {
     private final PeerTransport second = open(2);
 
     private PeerTransport open(long id) {
-        return network.open(new VirtualProcess("m" + id, queue, 1), id, new PeerListener() {
-            @Override
-            public void onMessage(PeerMessage message) {
-                arrivedFrom.add(message.from());
-            }
+        return network.open(
+                new VirtualProcess("m" + id, queue, 1),
+                new PeerIdentity(7, id),
+                "http://m" + id + ":2380",
+                new PeerListener() {
+                    @Override
+                    public void onMessage(PeerMessage message) {
+                        arrivedFrom.add(message.from());
+                    }
 
-            @Override
-            public void onUnreachable(long peer) {}
-        });
+                    @Override
+                    public void onUnreachable(long peer) {}
+                });
     }
 
     /** Lets both members send a message, and returns the senders of those that arrive. */

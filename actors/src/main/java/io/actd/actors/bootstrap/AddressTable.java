@@ -1,0 +1,132 @@
+package io.actd.actors.bootstrap;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.actd.protocol.join.ClusterInfoResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses at which other processes may run, and the outcome of the latest request to each. An address is <i>configured</i> if
+ * it comes from the flags or the membership, and <i>learned</i> if another process has named it. Iterates in a fixed order.
+ */
+final class AddressTable {
+    /** Any process that reaches the peer port can name addresses, so their number and length are limited. */
+    private static final int MAX_LEARNED = 256;
+
+    private static final class Entry {
+        boolean configured;
+
+        /** When another process has last named it; null if none has. */
+        @Nullable
+        Long learnedNanos;
+
+        boolean inFlight;
+
+        /** Null unless the latest request has succeeded. */
+        @Nullable
+        ClusterInfoResponse response;
+
+        /** Null unless the latest request has failed. */
+        @Nullable
+        String error;
+    }
+
+    private final Map<String, Entry> entries = new TreeMap<>();
+
+    /** Replaces the configured addresses. */
+    void configure(Set<String> addresses) {
+        addresses.forEach(address -> entries.computeIfAbsent(address, absent -> new Entry()));
+        entries.forEach((address, entry) -> entry.configured = addresses.contains(address));
+        entries.values().removeIf(entry -> !entry.configured && entry.learnedNanos == null && !entry.inFlight);
+    }
+
+    /** Adds the peer URLs of one process as far as the limits allow, and returns those that the table now has. */
+    List<String> learn(List<String> urls, long nowNanos) {
+        var learned = new ArrayList<String>();
+        for (var url : Iterables.limit(urls, JoinAcceptor.MAX_URLS)) {
+            if (!entries.containsKey(url) && (!JoinAcceptor.isUrl(url) || !makeRoom())) continue;
+            entries.computeIfAbsent(url, absent -> new Entry()).learnedNanos = nowNanos;
+            learned.add(url);
+        }
+        return learned;
+    }
+
+    /** If the table is full, drops a learned address that does not respond. Returns false if there is none. */
+    private boolean makeRoom() {
+        if (select(entry -> !entry.configured).size() < MAX_LEARNED) return true;
+        var silent = select(entry -> !entry.configured && !entry.inFlight && entry.error != null);
+        return !silent.isEmpty() && entries.remove(silent.getFirst()) != null;
+    }
+
+    /** Forgets that addresses were learned, if that was last before this time. */
+    void expire(long beforeNanos) {
+        for (var entry : entries.values())
+            if (entry.learnedNanos != null && entry.learnedNanos - beforeNanos < 0) entry.learnedNanos = null;
+    }
+
+    List<String> all() {
+        return List.copyOf(entries.keySet());
+    }
+
+    boolean isConfigured(String address) {
+        var entry = entries.get(address);
+        return entry != null && entry.configured;
+    }
+
+    /** Returns whether the first request to some learned address has no outcome yet. */
+    boolean isAwaitingLearned() {
+        return !select(entry -> !entry.configured && entry.inFlight && entry.response == null && entry.error == null)
+                .isEmpty();
+    }
+
+    /** Returns false, and does nothing, if a request to this address is in flight. */
+    boolean beginRequest(String address) {
+        var entry = entries.get(address);
+        if (entry == null || entry.inFlight) return false;
+        entry.inFlight = true;
+        return true;
+    }
+
+    void onResponse(String address, ClusterInfoResponse response) {
+        endRequest(address, response, null);
+    }
+
+    void onFailure(String address, String error) {
+        endRequest(address, null, error);
+    }
+
+    private void endRequest(String address, @Nullable ClusterInfoResponse response, @Nullable String error) {
+        var entry = Objects.requireNonNull(entries.get(address));
+        entry.inFlight = false;
+        entry.response = response;
+        entry.error = error;
+    }
+
+    /** Returns the latest response from each address that still responds. */
+    Map<String, ClusterInfoResponse> responses() {
+        var responses = new TreeMap<String, ClusterInfoResponse>();
+        entries.forEach((address, entry) -> {
+            if (entry.response != null) responses.put(address, entry.response);
+        });
+        return responses;
+    }
+
+    /** Returns a text {@code URL: error} for each of the selected addresses whose latest request has failed. */
+    List<String> errors(Predicate<String> selected) {
+        return entries.entrySet().stream()
+                .filter(entry -> entry.getValue().error != null && selected.test(entry.getKey()))
+                .map(entry -> entry.getKey() + ": " + entry.getValue().error)
+                .toList();
+    }
+
+    private List<String> select(Predicate<Entry> condition) {
+        return List.copyOf(Maps.filterValues(entries, condition::test).keySet());
+    }
+}

@@ -1,0 +1,102 @@
+package io.actd.actors.bootstrap;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
+import io.actd.actors.bootstrap.StartProtocol.Ask;
+import io.actd.actors.bootstrap.StartProtocol.Effect;
+import io.actd.actors.bootstrap.StartProtocol.Query;
+import io.actd.actors.bootstrap.StartProtocol.Snapshot;
+import io.actd.actors.bootstrap.StartProtocol.Stop;
+import io.actd.actors.bootstrap.StartProtocol.Supersede;
+import io.actd.protocol.join.ClusterInfoRequest;
+import io.actd.protocol.join.ClusterInfoResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What the states of the {@link StartProtocol} share, and the effects of the current step. */
+final class StartContext {
+    private static final int MAX_ERROR_CHARS = 1000;
+
+    final StartFlags flags;
+    final long processId;
+    final long startNanos;
+    final AddressTable addresses = new AddressTable();
+
+    /** The advertised peer URLs at which another process has reached this one. */
+    final Set<String> reachedAt = new TreeSet<>();
+
+    Snapshot now;
+
+    private final List<Effect> effects = new ArrayList<>();
+    private String dialBackErrors = "";
+
+    StartContext(StartFlags flags, long processId, Snapshot now) {
+        this.flags = flags;
+        this.processId = processId;
+        this.startNanos = now.nanos();
+        this.now = now;
+    }
+
+    /** Begins a step. The configured addresses are the discovered ones and the peer URLs in the membership. */
+    void begin(Snapshot snapshot, List<String> discovered) {
+        now = snapshot;
+        effects.clear();
+        var configured = new HashSet<>(discovered);
+        var member = snapshot.member();
+        if (member != null && member.cluster().members().size() > 1)
+            member.cluster().members().forEach(each -> configured.addAll(each.getPeerURLsList()));
+        addresses.configure(configured);
+    }
+
+    void emit(Effect effect) {
+        if (!hasStopped()) effects.add(effect);
+    }
+
+    boolean hasStopped() {
+        return !effects.isEmpty() && (effects.getLast() instanceof Stop || effects.getLast() instanceof Supersede);
+    }
+
+    List<Effect> effects() {
+        return List.copyOf(effects);
+    }
+
+    /** Adds the fields that every request has, and sends the request unless one to this address is in flight. */
+    void ask(String address, ClusterInfoRequest.Builder request, boolean dialBack, int bootstrapRound) {
+        if (!addresses.beginRequest(address)) return;
+        request.setProcessId(processId).setAddress(address).setAddressIsConfigured(addresses.isConfigured(address));
+        if (dialBack) request.addAllDialBackUrls(flags.peerUrls());
+        var managed = flags.managed();
+        if (managed != null) request.setToken(managed.getToken());
+        emit(new Ask(new Query(request.build(), bootstrapRound)));
+    }
+
+    boolean isOwn(ClusterInfoResponse response) {
+        return response.getProcessId() == processId;
+    }
+
+    /** Returns the latest response from each address that responds, except for those of this process itself. */
+    Map<String, ClusterInfoResponse> responses() {
+        return Maps.filterValues(addresses.responses(), response -> !isOwn(response));
+    }
+
+    void onResponse(String address, ClusterInfoResponse response) {
+        addresses.onResponse(address, response);
+        if (response.getDialBackErrorsCount() > 0 && !isOwn(response))
+            dialBackErrors = " ("
+                    + Ascii.truncate(String.join("; ", response.getDialBackErrorsList()), MAX_ERROR_CHARS, "...") + ")";
+    }
+
+    /** Returns why another process has last failed to reach this one at its peer URLs, as a clause to append to a message. */
+    String dialBackErrors() {
+        return dialBackErrors;
+    }
+
+    boolean hasPassed(long sinceNanos, Duration duration) {
+        return now.nanos() - sinceNanos >= duration.toNanos();
+    }
+}

@@ -1,0 +1,194 @@
+package io.actd.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.actors.member.MemberConfig;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.extension.MembershipSettings;
+import io.actd.simulation.cluster.Addresses;
+import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.Host.ExitCause;
+import io.actd.simulation.cluster.SimulatedNetwork;
+import io.actd.simulation.scheduler.RunQueue;
+import io.actd.simulation.scheduler.Trace;
+import io.actd.simulation.scheduler.VirtualProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated cluster without load, whose processes a test starts and stops as an operator would. The first three hosts are the
+ * initial members. It checks all the time that a URL that leads nowhere is never recorded.
+ */
+final class OperatedCluster implements AutoCloseable {
+    private static final ByteString KEY = ByteString.copyFromUtf8("written first");
+    private static final long POLL_NANOS = 50_000_000L;
+
+    final List<Host> hosts = new ArrayList<>();
+    final SplittableRandom random;
+
+    private final RunQueue queue;
+    private final String description;
+    private @Nullable String failure;
+
+    /** @param latency the time that each message takes from one host to another */
+    OperatedCluster(long seed, boolean managed, int size, Duration latency, Duration electionTimeout) {
+        this.random = new SplittableRandom(seed);
+        this.description = "seed " + seed + (managed ? ", managed" : ", manual");
+        var trace = new Trace(Boolean.getBoolean("simulation.trace") ? System.out::println : null);
+        this.queue = new RunQueue(random.split(), trace);
+        LogCapture.start(
+                trace.isPrinting() ? Level.INFO : Level.ERROR, (level, line) -> trace.note(queue.now(), "log", line));
+        var network = new SimulatedNetwork(queue, random.split(), message -> {});
+        network.setDistance(latency);
+        var settings = MembershipSettings.newBuilder()
+                .setVoters(3)
+                .setVoterGraceMillis(600_000)
+                .setReplicaGraceMillis(600_000);
+        var members = IntStream.rangeClosed(1, size)
+                .mapToObj(i -> Member.newBuilder()
+                        .setID(i)
+                        .setName("m" + i)
+                        .addPeerURLs("http://10.0.0." + i + ":2380")
+                        .build())
+                .toList();
+        for (var member : members) {
+            var self = member.toBuilder()
+                    .addClientURLs("http://" + member.getName() + ":2379")
+                    .build();
+            var config = MemberConfig.builder(self, 0, Path.of("/" + self.getName()))
+                    .initialMembers(members.subList(0, 3))
+                    .electionTimeout(electionTimeout)
+                    .reconfiguration(new MemberConfig.Reconfiguration(true, 1, managed ? settings.build() : null, ""))
+                    .build();
+            hosts.add(new Host(config, network, queue, random.split(), restartAfterItsOwnExit(), hosts));
+        }
+    }
+
+    OperatedCluster(long seed, boolean managed, int size) {
+        this(seed, managed, size, Duration.ZERO, Duration.ofSeconds(1));
+    }
+
+    /** A real process restarts itself after it was superseded. */
+    private Host.Listener restartAfterItsOwnExit() {
+        var supervisor = new VirtualProcess("supervisor", queue, 1);
+        return new Host.Listener() {
+            @Override
+            public void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason) {
+                if (reason != null) failure = host.name() + " has failed: " + reason;
+                if (cause == ExitCause.STOPPED && host.wasSuperseded())
+                    supervisor.after(POLL_NANOS, "restart", () -> {
+                        if (!host.isRunning()) host.start();
+                    });
+            }
+        };
+    }
+
+    /** Starts all hosts, and writes a key. */
+    void start() {
+        hosts.forEach(Host::start);
+        awaitAllReady();
+        call(PutRequest.newBuilder().setKey(KEY).build());
+    }
+
+    void awaitAllReady() {
+        await("all members are ready", 60, () -> hosts.stream().allMatch(Host::isReady));
+    }
+
+    /** Repeats the request on the leader until it succeeds. */
+    void call(Message request) {
+        var done = new AtomicBoolean();
+        for (int attempt = 0; attempt < 30 && !done.get(); attempt++) {
+            hosts.stream()
+                    .filter(Host::isLeader)
+                    .map(Host::server)
+                    .filter(Objects::nonNull)
+                    .forEach(server -> server.process()
+                            .submit("api", () -> server.call(request).thenRun(() -> done.set(true))));
+            runUntil(2, done::get);
+        }
+        assertTrue(done.get(), () -> "a request has failed; " + this);
+    }
+
+    boolean hasLeader() {
+        return hosts.stream().anyMatch(Host::isLeader);
+    }
+
+    /** Returns the hosts that are voters according to the leader. */
+    List<Host> voters() {
+        await("a leader is elected", 30, this::hasLeader);
+        var voters = hosts.stream()
+                .filter(Host::isLeader)
+                .map(Host::api)
+                .filter(Objects::nonNull)
+                .findAny()
+                .orElseThrow()
+                .state()
+                .membership()
+                .voters();
+        return hosts.stream().filter(host -> voters.contains(host.memberId())).toList();
+    }
+
+    /** Returns the peer URLs in the membership that this host has applied, by member ID. */
+    static Map<Long, List<String>> recordedUrls(Host host) {
+        var api = host.openedApi();
+        return api == null
+                ? Map.of()
+                : api.state().members().all().stream()
+                        .collect(Collectors.toMap(Member::getID, Member::getPeerURLsList));
+    }
+
+    static boolean hasKey(Host host) {
+        var api = host.api();
+        return api != null && api.state().store().keyCount() == 1;
+    }
+
+    void await(String what, int seconds, BooleanSupplier condition) {
+        assertTrue(runUntil(seconds, condition), () -> "expected within " + seconds + " s: " + what + "; " + this);
+    }
+
+    /** Returns false if the condition does not hold within this virtual time. */
+    boolean runUntil(double seconds, BooleanSupplier condition) {
+        long end = queue.now() + (long) (seconds * 1e9);
+        while (!condition.getAsBoolean() && queue.now() < end) {
+            long until = queue.now() + POLL_NANOS;
+            while (queue.step(until)) {}
+            assertNull(failure, description);
+            for (var host : hosts)
+                assertFalse(
+                        recordedUrls(host).containsValue(List.of(Addresses.UNRESOLVABLE)),
+                        () -> "a wrong URL was recorded; " + this);
+        }
+        return condition.getAsBoolean();
+    }
+
+    @Override
+    public String toString() {
+        return description
+                + hosts.stream()
+                        .map(host -> "\n" + host.name() + " " + host.addresses()
+                                + (host.isRunning() ? " knows " + recordedUrls(host) : " is down"))
+                        .collect(Collectors.joining());
+    }
+
+    @Override
+    public void close() {
+        hosts.forEach(host -> host.stop(ExitCause.KILLED));
+        LogCapture.stopCapturing();
+    }
+}
