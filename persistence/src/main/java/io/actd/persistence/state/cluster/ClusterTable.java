@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterTable {
     static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
     static final byte[] DOWNGRADE = RecordCodec.utf8("downgrade");
-    private static final byte[] CONF_STATE = RecordCodec.utf8("confState");
+    static final byte[] CONF_STATE = RecordCodec.utf8("confState");
     private static final byte[] REMOVED = RecordCodec.utf8("removed");
     private static final ServerVersion FIRST_WITH_STORAGE_VERSION = new ServerVersion(3, 6);
     static final byte[] STORAGE_VERSION = RecordCodec.utf8("storageVersion");

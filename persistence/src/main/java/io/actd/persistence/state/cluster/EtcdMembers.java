@@ -17,6 +17,8 @@ import io.actd.protocol.wal.RaftSnapshot;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -29,6 +31,9 @@ public final class EtcdMembers {
 
     private final BufferedBackend records;
     private final ClusterTable table;
+
+    /** The learners whose peer URLs were updated. etcd 3.4 and 3.5.16 then list them as voters, and reject their promotion. */
+    private final Set<Long> updatedLearners = new HashSet<>();
 
     private EtcdMembers(BufferedBackend records) {
         this.records = records;
@@ -45,12 +50,15 @@ public final class EtcdMembers {
         var records = newBuffer();
         file.read("members", (key, value) -> records.put(Bucket.MEMBERS, key, value));
         file.read("members_removed", (key, value) -> records.put(Bucket.MEMBERS_REMOVED, key, value));
+        file.read("meta", (key, value) -> {
+            if (Arrays.equals(key, ClusterTable.CONF_STATE)) records.put(Bucket.META, key, value);
+        });
         return new EtcdMembers(records);
     }
 
     /**
      * Returns the members in the v2 store of a Raft snapshot (spec FM-44). Its Raft configuration decides who is a
-     * learner, because etcd 3.4 and 3.5 store a learner as a voter once its peer URLs are updated.
+     * learner, because the v2 store can list one as a voter.
      */
     public static EtcdMembers of(RaftSnapshot snapshot) throws IOException {
         var result = empty();
@@ -62,12 +70,14 @@ public final class EtcdMembers {
         for (var node : root.at("/Children/members/Children").properties()) {
             long id = Long.parseUnsignedLong(node.getKey(), 16);
             var attributes = node.getValue().at("/Children/attributes/Value").asText("{}");
-            var raftAttributes =
-                    node.getValue().at("/Children/raftAttributes/Value").asText();
+            var raftAttributes = MemberJson.raftAttributes(
+                    node.getValue().at("/Children/raftAttributes/Value").asText());
+            boolean learner = raft.getLearnersList().contains(id);
+            if (learner && !raftAttributes.getIsLearner()) result.updatedLearners.add(id);
             result.table.put(MemberJson.attributes(attributes).toBuilder()
                     .setID(id)
-                    .addAllPeerURLs(MemberJson.peerUrls(raftAttributes))
-                    .setIsLearner(raft.getLearnersList().contains(id))
+                    .mergeFrom(raftAttributes)
+                    .setIsLearner(learner)
                     .build());
         }
         if (!result.membership().voters().equals(Set.copyOf(raft.getVotersList()))
@@ -83,24 +93,35 @@ public final class EtcdMembers {
     /**
      * Applies a conf change or the attributes of a member, and ignores other entries.
      *
-     * @param stored the members in the bbolt file. The log does not have etcd's limit on the number of learners, so a
-     *     second learner is accepted only if that file has or had it.
+     * @param stored the members in the bbolt file. They tell the outcome of two changes that depend on etcd's flags or
+     *     release: the addition of a second learner, and the promotion of a learner whose peer URLs were updated.
      */
     public void apply(Entry entry, EtcdMembers stored) throws IOException {
         var bytes = entry.payload().bytes();
         try {
-            if (entry.type() == Entry.Type.CONF_CHANGE) apply(ConfChanges.parse(bytes), stored.table);
+            if (entry.type() == Entry.Type.CONF_CHANGE) apply(ConfChanges.parse(bytes), stored);
             else if (bytes.length > 0) applyCommand(bytes);
         } catch (RequestException rejected) {
             // etcd has rejected the entry too, and so it has no effect.
         }
     }
 
-    private void apply(ConfChange change, ClusterTable stored) {
-        boolean accepted = stored.find(change.getNodeId()) != null || stored.wasRemoved(change.getNodeId());
+    private void apply(ConfChange change, EtcdMembers stored) {
+        long id = change.getNodeId();
+        if (change.getType() == ConfChange.Type.AddNode && updatedLearners.contains(id) && !stored.hasRaftVoter(id))
+            return;
+        boolean accepted = stored.table.find(id) != null || stored.table.wasRemoved(id);
         new ConfChangeEvaluator(table, accepted ? Integer.MAX_VALUE : 1)
                 .evaluateManual(change)
                 .run();
+        if (change.getType() == ConfChange.Type.UpdateNode
+                && membership().learners().contains(id)) updatedLearners.add(id);
+    }
+
+    /** Reads the Raft configuration of a bbolt file, which etcd 3.5 does keep right. etcd 3.4 has none. */
+    private boolean hasRaftVoter(long id) {
+        var confState = records.get(Bucket.META, ClusterTable.CONF_STATE);
+        return confState != null && MemberJson.voters(confState).contains(id);
     }
 
     private void applyCommand(byte[] bytes) throws IOException {

@@ -115,9 +115,20 @@ final class MemberJson {
         return attributes(parse(text)).build();
     }
 
-    /** Parses only the peer URLs (spec FM-44). */
-    static List<String> peerUrls(String text) {
-        return strings(parse(text).path("peerURLs"));
+    /** Parses only the peer URLs and whether the member is a learner (spec FM-44). */
+    static Member raftAttributes(String text) {
+        var json = parse(text);
+        return Member.newBuilder()
+                .addAllPeerURLs(strings(json.path("peerURLs")))
+                .setIsLearner(json.path("isLearner").asBoolean())
+                .build();
+    }
+
+    /** Parses the voters of a conf state. */
+    static List<Long> voters(byte[] text) {
+        return strings(parse(RecordCodec.text(text)).path("voters")).stream()
+                .map(Long::parseUnsignedLong)
+                .toList();
     }
 
     static byte[] confState(Membership membership) {
