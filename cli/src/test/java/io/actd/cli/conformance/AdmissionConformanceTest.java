@@ -140,6 +140,20 @@ class AdmissionConformanceTest {
                 true);
     }
 
+    // Vitastor parses each frame on its own. WebSocketExchange checks the frames.
+    @Test
+    void everyStreamWithLargeValues_sendsOneWebSocketFrameForEachMessage() throws Exception {
+        start(100_000, Map.of());
+        Case.checkAll(
+                Case.representatives(fixture).stream()
+                        .filter(each -> each.transport() == Transport.WEB_SOCKET)
+                        .toList(),
+                each -> {
+                    var reply = each.request(fixture).send(server, User.ADMIN);
+                    assertTrue(reply.succeeded(), reply::toString);
+                });
+    }
+
     @Test
     @Tag("slow")
     void everyOtherVariant_isAdmittedAsDeclared() throws Exception {

@@ -41,6 +41,7 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
     enum Transport {
         GRPC,
         GATEWAY,
+        WEB_SOCKET,
         PLAIN
     }
 
@@ -72,8 +73,10 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
                         Transport.GRPC,
                         rpc.getService().getFullName() + "/" + rpc.getName()));
                 Gateway.routes().forEach((path, served) -> {
-                    if (served == method)
-                        cases.add(new Case(method, variant, operation, Transport.GATEWAY, "POST " + path));
+                    if (served != method) return;
+                    cases.add(new Case(method, variant, operation, Transport.GATEWAY, "POST " + path));
+                    if (rpc.isServerStreaming())
+                        cases.add(new Case(method, variant, operation, Transport.WEB_SOCKET, "GET " + path));
                 });
                 for (var route : plain.getOrDefault(operation.getClass(), List.of()))
                     cases.add(new Case(method, variant, operation, Transport.PLAIN, route));
@@ -143,7 +146,8 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
         var message = variant.build(method.prototype(), values);
         return switch (transport) {
             case GRPC -> new Request(this, route, message.toByteArray(), null);
-            case GATEWAY -> new Request(this, route, Request.json(message).getBytes(ISO_8859_1), null);
+            case GATEWAY, WEB_SOCKET ->
+                new Request(this, route, Request.json(message).getBytes(ISO_8859_1), null);
             case PLAIN ->
                 new Request(
                         this,

@@ -15,6 +15,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -22,15 +23,19 @@ import java.util.concurrent.TimeUnit;
  * An HTTP/1.1 request on its own Unix socket. A client cannot stall a member over TCP on loopback, where the kernel
  * accepts megabytes of a response.
  */
-final class HttpExchange implements Exchange {
+class HttpExchange implements Exchange {
     private final SocketChannel socket;
-    private final InputStream in;
+    final InputStream in;
     private final FutureTask<String> statusLine;
 
     /** @param target the method, a space, and the path with its query */
     HttpExchange(Path address, String target, Map<String, String> headers, byte[] body) {
-        var head =
-                new StringBuilder(target + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + body.length + "\r\n");
+        this(address, target + " HTTP/1.1\r\nContent-Length: " + body.length, headers, body, false);
+    }
+
+    /** @param upgrade whether the body belongs to the next protocol, and is sent only once the response has begun */
+    HttpExchange(Path address, String start, Map<String, String> headers, byte[] body, boolean upgrade) {
+        var head = new StringBuilder(start + "\r\nHost: 127.0.0.1\r\n");
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         try {
             socket = SocketChannel.open(UnixDomainSocketAddress.of(address));
@@ -44,8 +49,9 @@ final class HttpExchange implements Exchange {
             try {
                 var out = Channels.newOutputStream(socket);
                 out.write((head + "\r\n").getBytes(ISO_8859_1));
+                if (upgrade) statusLine.get();
                 new ByteArrayInputStream(body).transferTo(out);
-            } catch (IOException closed) {
+            } catch (IOException | InterruptedException | ExecutionException closed) {
                 // The reader gets the member's reason, or the end of the stream.
             }
         });
@@ -58,12 +64,13 @@ final class HttpExchange implements Exchange {
 
     @Override
     public Reply read(boolean endless) throws Exception {
-        var reply = new FutureTask<>(() -> readRest(statusLine.get().startsWith("HTTP/1.1 2"), endless));
+        var reply = new FutureTask<>(() -> readRest(statusLine.get(), endless));
         Thread.startVirtualThread(reply);
         return reply.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private Reply readRest(boolean ok, boolean endless) throws IOException {
+    Reply readRest(String status, boolean endless) throws IOException {
+        boolean ok = status.startsWith("HTTP/1.1 2");
         var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
         for (var line = line(); !line.isEmpty(); line = line()) {
             var parts = line.split(": ?", 2);
@@ -82,7 +89,7 @@ final class HttpExchange implements Exchange {
         }
     }
 
-    private String line() throws IOException {
+    final String line() throws IOException {
         var line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) throw new EOFException();

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.request.StreamOperation;
-import io.actd.cli.conformance.Case.Transport;
 import io.actd.cli.conformance.Exchange.Reply;
 import io.actd.cli.conformance.Server.User;
 import io.actd.protocol.RequestId;
@@ -32,9 +31,11 @@ record Request(Case source, String target, byte[] body, String id) {
         var headers = new HashMap<String, String>();
         if (server.token(user) != null) headers.put("authorization", server.token(user));
         if (id != null) headers.put(RequestId.HEADER, id);
-        return source.transport() == Transport.GRPC
-                ? new GrpcExchange(channel, this, headers)
-                : new HttpExchange(server.socket(), target, headers, body);
+        return switch (source.transport()) {
+            case GRPC -> new GrpcExchange(channel, this, headers);
+            case GATEWAY, PLAIN -> new HttpExchange(server.socket(), target, headers, body);
+            case WEB_SOCKET -> new WebSocketExchange(server.socket(), this, headers);
+        };
     }
 
     /** Returns the response. An endless stream is read up to its first key, or until its watch is cancelled. */

@@ -17,9 +17,12 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /** Ties calls and their responses to an HTTP exchange. A server other than actd's does not know these attributes. */
 public final class Exchanges {
@@ -49,6 +52,23 @@ public final class Exchanges {
 
     /** The bytes of an entity, with the boundaries of its messages. */
     public record Messages(Source<MessagePart, NotUsed> parts) {}
+
+    /** The attribute of an HTTP/1.1 request that asks for a WebSocket. */
+    public static final AttributeKey<Upgrade> UPGRADE = AttributeKey.create("upgrade", Upgrade.class);
+
+    /** A request for a WebSocket, with the subprotocols that the client offers. */
+    public record Upgrade(List<String> subprotocols) {}
+
+    /** The attribute of the response that accepts an {@link #UPGRADE}. */
+    public static final AttributeKey<WebSocketFlow> WEB_SOCKET = AttributeKey.create("web-socket", WebSocketFlow.class);
+
+    /**
+     * What runs on a WebSocket.
+     *
+     * @param flow receives the client's bytes with arbitrary boundaries, and emits lines of UTF-8, each of which becomes one frame
+     */
+    public record WebSocketFlow(
+            Flow<ByteString, MessagePart, ?> flow, @Nullable String subprotocol) {}
 
     private Exchanges() {}
 

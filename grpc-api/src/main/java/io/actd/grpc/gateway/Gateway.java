@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import io.actd.actors.request.Caller;
 import io.actd.actors.request.GrpcStatus;
+import io.actd.actors.request.MessagePart;
 import io.actd.actors.request.RequestProcessor;
 import io.actd.actors.request.ResponseBody;
 import io.actd.actors.request.RpcException;
@@ -17,11 +18,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -66,7 +65,7 @@ public final class Gateway {
         try {
             var method = Routes.BY_PATH.get(path);
             if (method == null) throw new RpcException(NOT_FOUND);
-            var socket = request.getAttribute(AttributeKeys.webSocketUpgrade);
+            var socket = request.getAttribute(Exchanges.UPGRADE);
             if (socket.isPresent()) {
                 var response = WebSocket.open(
                         socket.get(), request, (frames, caller) -> serveWebSocket(method, frames, caller));
@@ -127,7 +126,7 @@ public final class Gateway {
     }
 
     /** A WebSocket serves only streams: the response to a unary call would come after its client has gone. */
-    private Source<TextMessage, ?> serveWebSocket(RpcMethod<?> method, Source<ByteString, ?> frames, Caller caller) {
+    private Source<MessagePart, ?> serveWebSocket(RpcMethod<?> method, Source<ByteString, ?> frames, Caller caller) {
         return method.descriptor().isServerStreaming()
                 ? streams.serveWebSocket(method, frames, caller)
                 : Source.never();

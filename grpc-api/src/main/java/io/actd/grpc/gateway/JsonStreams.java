@@ -12,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -64,27 +63,11 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies) {
                 JsonWriter.error(RpcException.of(failure).status()));
     }
 
-    /** The responses for a WebSocket, one text message each. */
-    <Q extends Message> Source<TextMessage, NotUsed> serveWebSocket(
+    /** Returns the lines for a WebSocket. */
+    <Q extends Message> Source<MessagePart, NotUsed> serveWebSocket(
             RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
         var messages = bodies.messages(frames, method.parser(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
-        return results(method, wanted, caller)
-                .map(response -> text(method, response))
-                .recover(new PFBuilder<Throwable, TextMessage>()
-                        .matchAny(failure -> TextMessage.create(text(error(failure))))
-                        .build());
-    }
-
-    private static TextMessage text(RpcMethod<?> method, ResponseBody response) {
-        // Only watch responses with events come in parts. They are ASCII, so no part ends within a character.
-        return !response.isStreamed()
-                        && (!method.hasLargeMessages() || response.sizeBytes() <= ResponseBody.CHUNK_BYTES)
-                ? TextMessage.create(text(JsonLines.INSTANCE.message(response.message())))
-                : TextMessage.create(response.chunks(JsonLines.INSTANCE).map(JsonStreams::text));
-    }
-
-    private static String text(ByteString line) {
-        return line.utf8String().stripTrailing();
+        return withError(method.encodeParts(results(method, wanted, caller), JsonLines.INSTANCE));
     }
 }

@@ -1,15 +1,13 @@
 package io.actd.grpc.gateway;
 
 import io.actd.actors.request.Caller;
+import io.actd.actors.request.MessagePart;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Metadata;
-import java.util.ArrayList;
 import java.util.function.BiFunction;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
-import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgrade;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
@@ -26,11 +24,10 @@ final class WebSocket {
      * @param responses maps the incoming bytes to the outgoing messages
      */
     static HttpResponse open(
-            WebSocketUpgrade socket,
+            Exchanges.Upgrade upgrade,
             HttpRequest request,
-            BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> responses) {
-        var protocols = new ArrayList<String>();
-        socket.getRequestedProtocols().forEach(protocols::add);
+            BiFunction<Source<ByteString, ?>, Caller, Source<MessagePart, ?>> responses) {
+        var protocols = upgrade.subprotocols();
         var metadata = new Metadata();
         boolean bearer = protocols.size() == 2 && protocols.getFirst().equals(BEARER);
         if (bearer) metadata.add("token", protocols.getLast());
@@ -40,31 +37,24 @@ final class WebSocket {
             }
         });
         var flow = flow(JsonHeaders.of(request, metadata).caller(), responses);
-        return bearer ? socket.handleMessagesWith(flow, BEARER) : socket.handleMessagesWith(flow);
+        return HttpResponse.create()
+                .withStatus(StatusCodes.SWITCHING_PROTOCOLS)
+                .addAttribute(Exchanges.WEB_SOCKET, new Exchanges.WebSocketFlow(flow, bearer ? BEARER : null));
     }
 
     /** Completes when the client closes the socket, even if responses are pending. */
-    private static Flow<Message, Message, NotUsed> flow(
-            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> responses) {
+    private static Flow<ByteString, MessagePart, ?> flow(
+            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<MessagePart, ?>> responses) {
         return Flow.lazyFlow(() -> {
-                    var open = KillSwitches.shared("web-socket");
-                    return Flow.of(Message.class)
-                            .watchTermination((none, closed) -> {
-                                closed.whenComplete((done, failure) -> open.shutdown());
-                                return none;
-                            })
-                            .flatMapConcat(WebSocket::bytes)
-                            .prefixAndTail(0)
-                            .flatMapConcat(frames -> responses.apply(frames.second(), caller))
-                            .<Message>map(text -> text)
-                            .via(open.flow());
-                })
-                .mapMaterializedValue(none -> NotUsed.getInstance());
-    }
-
-    private static Source<ByteString, ?> bytes(Message frame) {
-        return frame.isText()
-                ? frame.asTextMessage().getStreamedText().map(ByteString::fromString)
-                : frame.asBinaryMessage().getStreamedData();
+            var open = KillSwitches.shared("web-socket");
+            return Flow.of(ByteString.class)
+                    .watchTermination((none, closed) -> {
+                        closed.whenComplete((done, failure) -> open.shutdown());
+                        return none;
+                    })
+                    .prefixAndTail(0)
+                    .flatMapConcat(frames -> responses.apply(frames.second(), caller))
+                    .via(open.flow());
+        });
     }
 }

@@ -395,7 +395,7 @@ abstract class Exchange {
     }
 
     /** Netty would copy each frame to a direct buffer of its own. Large responses are left to that, so that they are not held twice. */
-    private ByteBuf wrap(ByteString bytes) {
+    final ByteBuf wrap(ByteString bytes) {
         int length = bytes.length();
         if (length <= MAX_WRITE_AHEAD_BYTES) {
             var buffer = connection.channel.alloc().ioBuffer(length, length);

@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
@@ -247,13 +246,13 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         org.apache.pekko.http.javadsl.model.HttpRequest template() {
             var template = connection.template();
             if (WebSocketHandler.isUpgrade(request))
-                template = template.addAttribute(AttributeKeys.webSocketUpgrade, WebSocketHandler.upgrade(request));
+                template = template.addAttribute(Exchanges.UPGRADE, WebSocketHandler.upgrade(request));
             return template;
         }
 
         @Override
         void respond(HttpResponse response) {
-            var accepted = response.getAttribute(WebSocketHandler.ACCEPTED);
+            var accepted = response.getAttribute(Exchanges.WEB_SOCKET);
             if (accepted.isPresent() && closing) reset();
             if (accepted.isEmpty() || isClosed()) {
                 super.respond(response);
@@ -291,7 +290,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
                 return;
             }
             encoder = context.pipeline().context(HttpResponseEncoder.class);
-            stream(messages.get().parts().map(new ChunkFramer()::frame), this::writeBytes);
+            stream(messages.get().parts().map(MessageFramer.httpChunks()::frame), this::writeBytes);
         }
 
         @Override

@@ -1,8 +1,12 @@
 package io.actd.grpc.transport;
 
 import io.actd.actors.request.Limit;
+import io.actd.actors.request.MessagePart;
+import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.call.Exchanges.WebSocketFlow;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -16,10 +20,8 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
@@ -29,36 +31,16 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.ws.BinaryMessage;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
-import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgrade;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Graph;
-import org.apache.pekko.stream.SinkShape;
-import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
-/**
- * Runs the handler's flow on a WebSocket, in the way that the JSON gateway needs: the flow receives the client's bytes as binary
- * messages with arbitrary boundaries, and must emit text messages.
- */
+/** Runs the handler's {@link WebSocketFlow}, and sends each of its messages as one frame (spec wire.md §8.3). */
 final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame> {
     private static final int MAX_FRAME_BYTES = 16 << 20;
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
-
-    /** Marks the response with which the handler accepts an upgrade. */
-    static final AttributeKey<Accepted> ACCEPTED = AttributeKey.create("web-socket", Accepted.class);
-
-    record Accepted(
-            Graph<FlowShape<Message, Message>, ?> flow,
-            @Nullable String subprotocol) {}
 
     private final ClientConnection connection;
     private final FrameExchange exchange;
@@ -77,14 +59,14 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 && headers.contains(HttpHeaderNames.SEC_WEBSOCKET_KEY);
     }
 
-    static WebSocketUpgrade upgrade(HttpRequest request) {
-        return new Upgrade(request.headers().getAll(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL).stream()
+    static Exchanges.Upgrade upgrade(HttpRequest request) {
+        return new Exchanges.Upgrade(request.headers().getAll(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL).stream()
                 .flatMap(list -> Stream.of(list.split(",")))
                 .map(String::strip)
                 .toList());
     }
 
-    static void start(ClientConnection connection, HttpRequest request, HttpResponse response, Accepted accepted) {
+    static void start(ClientConnection connection, HttpRequest request, HttpResponse response, WebSocketFlow accepted) {
         var handler = new WebSocketHandler(connection);
         connection.channel.pipeline().addLast(handler);
         var headers = new DefaultHttpHeaders();
@@ -111,41 +93,33 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 });
     }
 
-    private void run(Graph<FlowShape<Message, Message>, ?> flow) {
+    private void run(Flow<ByteString, MessagePart, ?> flow) {
         if (!exchange.tryReserveStreamMemory()) {
             connection.abort();
             return;
         }
         connection.pauseReading(false);
+        var framer = MessageFramer.webSocketFrames();
         exchange.stream(
                 exchange.body
                         .source()
-                        .<Message>map(BinaryMessage::create)
                         .via(flow)
-                        .flatMapConcat(message -> fragments(message.asTextMessage())),
-                fragment -> exchange.writeLater(() -> exchange.write(fragment), () -> {}));
+                        .map(part -> new FramePart(framer.frame(part), framer.isWithinMessage())),
+                part -> exchange.writeLater(() -> exchange.write(part), () -> {}));
     }
 
-    private record Fragment(String text, boolean last) {}
-
-    private static Source<Fragment, ?> fragments(TextMessage message) {
-        return message.isStrict()
-                ? Source.single(new Fragment(message.getStrictText(), true))
-                : message.getStreamedText()
-                        .map(text -> new Fragment(text, false))
-                        .concatLazy(Source.single(new Fragment("", true)));
-    }
+    /** @param continued whether more bytes of this frame follow */
+    private record FramePart(ByteString bytes, boolean continued) {}
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
         if (exchange.isClosed() || frame instanceof PongWebSocketFrame) return;
         if (frame instanceof PingWebSocketFrame) {
-            // RFC 6455 §5.5.3 allows skipping pongs, which a client that does not read could pile up.
-            if (context.channel().isWritable())
-                context.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+            exchange.pong(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof CloseWebSocketFrame) {
             exchange.close();
-            context.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
+            if (exchange.withinFrame) context.close();
+            else context.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
         } else if (exchange.body.add(frame.content(), false)) {
             connection.pauseReading(exchange.body.unreadBytes() >= Http1Handler.MAX_UNREAD_BYTES);
         } else {
@@ -191,18 +165,33 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     }
 
     private static final class FrameExchange extends Exchange {
-        private boolean inMessage;
+        /** Whether a frame is partly written, so that no control frame can be sent. */
+        private boolean withinFrame;
+
+        /** The payload of the last ping, while its pong waits for the end of a frame. */
+        private byte @Nullable [] unanswered;
 
         FrameExchange(ClientConnection connection) {
             super(connection);
         }
 
-        ChannelFuture write(Fragment fragment) {
-            var frame = inMessage
-                    ? new ContinuationWebSocketFrame(fragment.last, 0, fragment.text)
-                    : new TextWebSocketFrame(fragment.last, 0, fragment.text);
-            inMessage = !fragment.last;
-            return countIfStalled(connection.channel.write(frame), fragment.text.length());
+        /** Netty's frame encoder passes buffers on unchanged. */
+        ChannelFuture write(FramePart part) {
+            var written = connection.channel.write(wrap(part.bytes));
+            withinFrame = part.continued;
+            if (!withinFrame && unanswered != null) writePong(unanswered);
+            return countIfStalled(written, part.bytes.length());
+        }
+
+        /** RFC 6455 §5.5.3 allows skipping pongs, which a client that does not read could pile up. */
+        void pong(byte[] payload) {
+            if (withinFrame) unanswered = payload;
+            else if (connection.channel.isWritable()) writePong(payload);
+        }
+
+        private void writePong(byte[] payload) {
+            unanswered = null;
+            connection.channel.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(payload)));
         }
 
         @Override
@@ -217,7 +206,9 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
         @Override
         ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
-            return connection.channel.write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
+            return withinFrame
+                    ? connection.channel.close()
+                    : connection.channel.write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
         }
 
         @Override
@@ -233,36 +224,6 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
         @Override
         void reset() {
             connection.abort();
-        }
-    }
-
-    private record Upgrade(List<String> protocols) implements WebSocketUpgrade {
-        @Override
-        public Iterable<String> getRequestedProtocols() {
-            return protocols;
-        }
-
-        @Override
-        public HttpResponse handleMessagesWith(Graph<FlowShape<Message, Message>, ?> flow) {
-            return handleMessagesWith(flow, (String) null);
-        }
-
-        @Override
-        public HttpResponse handleMessagesWith(Graph<FlowShape<Message, Message>, ?> flow, @Nullable String protocol) {
-            return HttpResponse.create()
-                    .withStatus(StatusCodes.SWITCHING_PROTOCOLS)
-                    .addAttribute(ACCEPTED, new Accepted(flow, protocol));
-        }
-
-        @Override
-        public HttpResponse handleMessagesWith(Graph<SinkShape<Message>, ?> in, Graph<SourceShape<Message>, ?> out) {
-            return handleMessagesWith(Flow.fromSinkAndSource(in, out));
-        }
-
-        @Override
-        public HttpResponse handleMessagesWith(
-                Graph<SinkShape<Message>, ?> in, Graph<SourceShape<Message>, ?> out, String protocol) {
-            return handleMessagesWith(Flow.fromSinkAndSource(in, out), protocol);
         }
     }
 }

@@ -101,7 +101,7 @@ class Http1StreamsTest {
     void messageWithAnotherLengthThanAnnounced_failsTheResponse() {
         var bytes = ByteString.fromString("ab");
         for (var next : List.of(MessagePart.whole(bytes), new MessagePart(bytes, 0))) {
-            var framer = new ChunkFramer();
+            var framer = MessageFramer.httpChunks();
             assertEquals("3\r\nab", framer.frame(new MessagePart(bytes, 3)).utf8String());
             assertThrows(IllegalStateException.class, () -> framer.frame(next));
         }
