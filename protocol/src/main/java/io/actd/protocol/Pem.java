@@ -43,11 +43,23 @@ public final class Pem {
                 certificates.add((X509Certificate)
                         CertificateFactory.getInstance("X.509").generateCertificate(encoded));
             } catch (CertificateException e) {
-                throw new TlsException(file + ": malformed PEM file: " + e.getMessage(), e);
+                throw new TlsException(file + ": " + explain(String.valueOf(e.getMessage())), e);
             }
         }
         if (certificates.isEmpty()) throw new TlsException(file + ": holds no certificate in PEM format");
         return certificates;
+    }
+
+    /** Go accepts these empty names, which RFC 5280 forbids. The JDK cannot parse them, not even in a handshake (cert-manager#3634). */
+    private static String explain(String error) {
+        if (error.contains("Empty issuer DN")) {
+            return "a certificate has no issuer, because its CA has no subject, and Java cannot read it. Create a CA with a"
+                    + " subject (in cert-manager, set spec.commonName), and issue the certificates again from that CA";
+        }
+        if (error.contains("subject field is empty") || error.contains("Empty subject DN")) {
+            return "a certificate has no subject, and Java cannot read it. Issue it again with a subject, such as a common name";
+        }
+        return "malformed PEM file: " + error;
     }
 
     /** The first private key of a file: PKCS#1, PKCS#8 or SEC1. */

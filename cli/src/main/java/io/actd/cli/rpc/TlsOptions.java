@@ -1,6 +1,7 @@
 package io.actd.cli.rpc;
 
 import io.actd.cli.common.CommandException;
+import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
@@ -29,7 +30,7 @@ public record TlsOptions(
         var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         try {
             if (skipVerify) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            else if (caFile != null) builder.trustManager(Pem.certificates(caFile));
+            else if (caFile != null) builder.trustManager(new CaTrustManager(Pem.certificates(caFile)));
             if (certificate != null && key != null) {
                 var chain = Pem.certificates(certificate);
                 var own = Pem.privateKey(key);

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,8 @@ class ConnectionTest {
     @BeforeAll
     static void start() throws Exception {
         ca = new TestCa(dir, "ca.crt");
+        // The JDK's own trust manager would reject this key usage, which etcd and etcdctl ignore.
+        ca.withExtensions(TestCa.keyUsage(KeyUsage.keyEncipherment));
         ca.issue("server", "server", "127.0.0.1");
         ca.issue("client", "client");
         var peers = TestServer.peerUrl();

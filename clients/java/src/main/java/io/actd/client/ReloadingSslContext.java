@@ -1,5 +1,6 @@
 package io.actd.client;
 
+import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
@@ -55,7 +56,7 @@ final class ReloadingSslContext extends SslContext {
 
     private static SslContext build(Tls tls) throws IOException, TlsException {
         var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-        if (tls.trustedCa() != null) builder.trustManager(Pem.certificates(tls.trustedCa()));
+        if (tls.trustedCa() != null) builder.trustManager(new CaTrustManager(Pem.certificates(tls.trustedCa())));
         if (tls.certificate() != null && tls.key() != null) {
             var key = Pem.privateKey(tls.key());
             var chain = Pem.certificates(tls.certificate());

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -122,7 +123,10 @@ class SecurityTest {
     @ParameterizedTest
     @EnumSource(ServerUnderTest.class)
     void endpointWithoutScheme_usesTlsIfConfigured(ServerUnderTest target) throws Exception {
-        new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
+        // The JDK's own trust manager would reject this key usage, which etcd's clients ignore.
+        new TestCa(dir, "ca.crt")
+                .withExtensions(TestCa.keyUsage(KeyUsage.keyEncipherment))
+                .issue("server", "server", "127.0.0.1");
         var tls = Tls.trusting(dir.resolve("ca.crt"));
         String address = "127.0.0.1:" + Ports.free();
         var flags = Map.of(

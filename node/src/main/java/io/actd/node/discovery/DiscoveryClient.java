@@ -2,6 +2,7 @@ package io.actd.node.discovery;
 
 import com.google.protobuf.ByteString;
 import io.actd.node.config.DiscoveryFlags;
+import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.api.AuthGrpc;
@@ -67,7 +68,8 @@ final class DiscoveryClient implements AutoCloseable {
         try {
             if (tls.skipVerify()) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
             else if (tls.caFile().isPresent())
-                builder.trustManager(Pem.certificates(tls.caFile().get().toPath()));
+                builder.trustManager(
+                        new CaTrustManager(Pem.certificates(tls.caFile().get().toPath())));
             if (tls.certificate().isPresent() && tls.key().isPresent())
                 builder.keyManager(
                         Pem.privateKey(tls.key().get().toPath()),

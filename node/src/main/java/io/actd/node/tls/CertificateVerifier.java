@@ -1,10 +1,8 @@
 package io.actd.node.tls;
 
 import io.actd.grpc.auth.CommonName;
-import java.io.IOException;
-import java.net.Socket;
+import io.actd.protocol.CaTrustManager;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -15,14 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A trust manager that checks the CA, then revocation, then the allowed names. */
-final class CertificateVerifier extends X509ExtendedTrustManager {
+final class CertificateVerifier extends CaTrustManager {
     private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
     private static final long WARN_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -34,35 +30,13 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     }
 
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_INTERVAL_NANOS);
-    private final X509ExtendedTrustManager delegate;
     private final TlsSettings settings;
     private final @Nullable X509CRL revoked;
 
-    private CertificateVerifier(X509ExtendedTrustManager delegate, TlsSettings settings, @Nullable X509CRL revoked) {
-        this.delegate = delegate;
+    CertificateVerifier(TlsSettings settings, List<X509Certificate> trustedCa, @Nullable X509CRL revoked) {
+        super(trustedCa);
         this.settings = settings;
         this.revoked = revoked;
-    }
-
-    static CertificateVerifier of(TlsSettings settings, List<X509Certificate> trustedCa, @Nullable X509CRL revoked)
-            throws GeneralSecurityException, IOException {
-        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(trustedCa.isEmpty() ? null : store(trustedCa));
-        for (var manager : factory.getTrustManagers()) {
-            if (manager instanceof X509ExtendedTrustManager delegate) {
-                return new CertificateVerifier(delegate, settings, revoked);
-            }
-        }
-        throw new GeneralSecurityException("the JVM has no X.509 trust manager");
-    }
-
-    private static KeyStore store(List<X509Certificate> certificates) throws GeneralSecurityException, IOException {
-        var store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        for (var certificate : certificates) {
-            store.setCertificateEntry("ca-" + store.size(), certificate);
-        }
-        return store;
     }
 
     /**
@@ -129,7 +103,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
             throws CertificateException {
         try {
-            checkPath(chain, path -> delegate.checkClientTrusted(path, keyType, engine));
+            checkPath(chain, path -> super.checkClientTrusted(path, keyType, engine));
             checkRevocation(chain);
             checkNames(chain[0]);
         } catch (CertificateException e) {
@@ -143,7 +117,7 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
             throws CertificateException {
         if (settings.selfSigned()) return; // encryption only (spec OP-116)
         try {
-            checkPath(chain, path -> delegate.checkServerTrusted(path, keyType, engine));
+            checkPath(chain, path -> super.checkServerTrusted(path, keyType, engine));
             checkRevocation(chain);
         } catch (CertificateException e) {
             warn(chain, e);
@@ -161,32 +135,5 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
                 .addKeyValue("serial", chain[0].getSerialNumber().toString(16))
                 .addKeyValue("error", error.getMessage())
                 .log("rejected connection: remote certificate is not accepted");
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return delegate.getAcceptedIssuers();
-    }
-
-    // Netty and Pekko use only the SSLEngine overloads.
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String keyType, Socket socket) throws CertificateException {
-        throw new CertificateException("SSLSocket is not supported");
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String keyType, Socket socket) throws CertificateException {
-        throw new CertificateException("SSLSocket is not supported");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String keyType) throws CertificateException {
-        throw new CertificateException("an SSLEngine is required");
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String keyType) throws CertificateException {
-        throw new CertificateException("an SSLEngine is required");
     }
 }

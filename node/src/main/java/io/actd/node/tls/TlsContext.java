@@ -1,6 +1,7 @@
 package io.actd.node.tls;
 
 import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
@@ -123,7 +124,7 @@ public final class TlsContext {
             @Nullable X509CRL revoked)
             throws TlsException {
         try {
-            var trust = new TrustManager[] {CertificateVerifier.of(settings, trustedCa, revoked)};
+            var trust = new TrustManager[] {new CertificateVerifier(settings, trustedCa, revoked)};
             var serverContext = context(own, trust);
             var clientContext = outgoing == null ? serverContext : context(outgoing, trust);
             // Lazy, because peers do not need the native library.
@@ -193,10 +194,11 @@ public final class TlsContext {
 
     /**
      * Netty's BoringSSL needs a fraction of the JDK's CPU time for a handshake, but supports fewer keys and cipher
-     * suites.
+     * suites. It also refuses an ECDSA certificate whose key usage lacks digitalSignature.
      */
     private boolean isSupportedByOpenSsl(KeyMaterial keys, List<X509Certificate> trustedCa) {
         return OpenSsl.isAvailable()
+                && CaTrustManager.allowsSignatures(keys.chain().getFirst())
                 && settings.protocol().cipherSuites().stream().allMatch(OpenSsl::isCipherSuiteAvailable)
                 && Stream.concat(keys.chain().stream(), trustedCa.stream())
                         .map(X509Certificate::getPublicKey)

@@ -2,6 +2,7 @@ package io.actd.node.tls;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,20 +10,33 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.actd.grpc.auth.CommonName;
+import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
 import io.actd.testkit.TestCa;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslContext;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.asn1.misc.NetscapeCertType;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -287,6 +302,81 @@ class TlsContextTest {
         }
         Files.delete(directory.resolve("ca.crt"));
         assertAccepted(other, member);
+    }
+
+    /** Extensions that common recipes give to a certificate. Go ignores them, and the JDK would reject the certificate. */
+    static Stream<Extension> ignoredExtensions() {
+        return Stream.of(
+                TestCa.keyUsage(KeyUsage.keyEncipherment | KeyUsage.dataEncipherment),
+                TestCa.netscapeType(NetscapeCertType.sslServer),
+                TestCa.netscapeType(NetscapeCertType.sslClient));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ignoredExtensions")
+    void extensionThatEtcdIgnores_worksOnBothSidesOfBothPorts(Extension extension) throws Exception {
+        var sub = ca.intermediate("sub.crt")
+                .withExtensions(
+                        extension,
+                        TestCa.extendedKeyUsage(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth));
+        for (var keys : List.of(TestCa.keys("RSA", 2048), TestCa.keys("EC", 256))) {
+            sub.issue("server", "server", Duration.ofDays(1), keys, true, "127.0.0.1");
+            write("server.crt", pem("server", "sub"));
+            var other = TlsContext.open(settings("server"));
+            for (var version : List.of("TLSv1.2", "TLSv1.3")) {
+                assertAccepted(other, open(settings("server").trust(), version, TlsSettings.Provider.AUTO));
+                var anybody = new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of());
+                handshake(other.client("127.0.0.1", 4), clientPort(open(anybody, version, TlsSettings.Provider.AUTO)));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("ignoredExtensions")
+    void extensionThatEtcdIgnores_waivesNoOtherCheck(Extension extension) throws Exception {
+        var member = open(settings("server").trust(), "TLSv1.3", TlsSettings.Provider.AUTO);
+        ca.withExtensions(extension).issue("valid", "alice", "127.0.0.1");
+        var valid = TlsContext.open(settings("valid"));
+        assertAccepted(valid, member);
+        assertThrows(SSLException.class, () -> handshake(member.client("example.org", 4), valid.server()));
+        var onlyBob = TlsContext.open(allowingOnly(List.of("bob"), List.of()));
+        assertThrows(SSLException.class, () -> handshake(valid.client("127.0.0.1", 5), onlyBob.server()));
+
+        new TestCa(directory, "forged.crt", "CN=ca.crt")
+                .withExtensions(extension)
+                .issue("stranger", "alice", "127.0.0.1");
+        write("stranger.crt", pem("stranger", "forged"));
+        assertRejected(TlsContext.open(settings("stranger")), member);
+
+        ca.withExtensions(extension, TestCa.extendedKeyUsage(KeyPurposeId.id_kp_codeSigning))
+                .issue("signer", "alice", "127.0.0.1");
+        assertRejected(TlsContext.open(settings("signer")), member);
+
+        // A member does not load an expired certificate, so this one is passed to the trust manager.
+        ca.withExtensions(extension).issue("expired", "alice", Duration.ofMinutes(-1), TestCa.keys("EC", 256), true);
+        var trust = new CaTrustManager(Pem.certificates(directory.resolve("ca.crt")));
+        var expired = Pem.certificates(directory.resolve("expired.crt")).toArray(X509Certificate[]::new);
+        var error = assertThrows(
+                CertificateException.class, () -> trust.checkClientTrusted(expired, "EC", (SSLEngine) null));
+        assertInstanceOf(CertificateExpiredException.class, error.getCause());
+    }
+
+    @Test
+    void caWithoutASubject_errorNamesTheRemedy() throws Exception { // cert-manager#3634
+        var named = new X509CertificateHolder(
+                Pem.certificates(directory.resolve("ca.crt")).getFirst().getEncoded());
+        ca.write("nameless.crt", withoutNames(named));
+        var error = assertThrows(TlsException.class, () -> TlsContext.open(settings("server", "nameless.crt")));
+        assertTrue(String.valueOf(error.getMessage()).contains("Create a CA with a subject"), error.getMessage());
+    }
+
+    /** Bouncy Castle refuses to build such a certificate. Its signature does not matter, because it is never parsed. */
+    private static PemObject withoutNames(X509CertificateHolder certificate) throws IOException {
+        var parts = ASN1Sequence.getInstance(certificate.getEncoded()).toArray();
+        var fields = ASN1Sequence.getInstance(parts[0]).toArray();
+        fields[3] = fields[5] = new DERSequence(); // the issuer and the subject
+        parts[0] = new DERSequence(fields);
+        return new PemObject("CERTIFICATE", new DERSequence(parts).getEncoded());
     }
 
     private static void assertAccepted(TlsContext other, TlsContext member) throws Exception {

@@ -15,12 +15,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
+import org.bouncycastle.asn1.misc.NetscapeCertType;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -41,6 +48,7 @@ public final class TestCa {
     private final X500Name name;
     private final KeyPair keys;
     private long serial = 1;
+    private List<Extension> extensions = List.of();
 
     /**
      * Creates the CA and writes its certificate.
@@ -48,7 +56,12 @@ public final class TestCa {
      * @param certificate the name of that file, e.g. {@code ca.crt}
      */
     public TestCa(Path directory, String certificate) {
-        this(directory, new X500Name("CN=" + certificate));
+        this(directory, certificate, "CN=" + certificate);
+    }
+
+    /** Creates a CA with this distinguished name, such as {@code CN=name}. */
+    public TestCa(Path directory, String certificate, String subject) {
+        this(directory, new X500Name(subject));
         write(certificate, certificate(name, keys, Duration.ofDays(1), List.of(), true));
     }
 
@@ -63,6 +76,35 @@ public final class TestCa {
         var ca = new TestCa(directory, new X500Name("CN=" + certificate));
         write(certificate, certificate(ca.name, ca.keys, Duration.ofDays(1), List.of(), true));
         return ca;
+    }
+
+    /** Gives these extensions to the certificates that it issues from now on. */
+    public TestCa withExtensions(Extension... all) {
+        extensions = List.of(all);
+        return this;
+    }
+
+    /** Returns a key usage extension with the bits of {@link KeyUsage}. */
+    public static Extension keyUsage(int bits) {
+        return extension(Extension.keyUsage, true, new KeyUsage(bits));
+    }
+
+    /** Returns the extension of OpenSSL's {@code nsCertType}, with the bits of {@link NetscapeCertType}. */
+    public static Extension netscapeType(int bits) {
+        return extension(MiscObjectIdentifiers.netscapeCertType, false, new NetscapeCertType(bits));
+    }
+
+    /** Returns an extended key usage extension. */
+    public static Extension extendedKeyUsage(KeyPurposeId... purposes) {
+        return extension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+    }
+
+    private static Extension extension(ASN1ObjectIdentifier id, boolean critical, ASN1Encodable value) {
+        try {
+            return Extension.create(id, critical, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Issues an EC certificate for that common name and those hosts, valid for a day. */
@@ -146,6 +188,7 @@ public final class TestCa {
                 keyPair.getPublic());
         try {
             if (isCa) builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+            for (var extension : extensions) builder.addExtension(extension);
             if (!hosts.isEmpty()) {
                 var names = hosts.stream().map(TestCa::name).toArray(GeneralName[]::new);
                 builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
