@@ -1,5 +1,6 @@
 package io.actd.node;
 
+import com.google.common.base.Throwables;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -51,6 +52,6 @@ final class Systemd {
     }
 
     private static void logFailure(Throwable cause) {
-        log.atWarn().addKeyValue("error", cause).log("failed to notify init daemon");
+        log.atWarn().addKeyValue("error", Throwables.getRootCause(cause)).log("failed to notify init daemon");
     }
 }
