@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSettings;
@@ -172,12 +173,8 @@ class OperatorStepsTest {
             var discovery =
                     initial.stream().map(host -> host.addresses().listen()).toList();
             cluster.hosts.forEach(host -> host.setAddresses(host.addresses().discovering(discovery)));
-            cluster.start();
-            cluster.await("the replica has the key", 5, () -> OperatedCluster.hasKey(survivor));
-            survivor.stopGracefully();
-            cluster.await("the replica has stopped", 30, () -> !survivor.isRunning());
+            loseAllButOne(cluster, survivor);
             survivor.setAddresses(survivor.addresses().movedTo("http://10.0.1.4:2380"));
-            initial.forEach(host -> host.loseDisk(ExitCause.KILLED));
 
             boolean late = seed % 2 == 1;
             initial.forEach(Host::start);
@@ -189,6 +186,42 @@ class OperatorStepsTest {
             awaitUrlsRecorded(cluster);
             assertEquals(3, cluster.voters().size());
         }
+    }
+
+    /** The empty members come back at each other's addresses, and at first they cannot dial the survivor. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void recoveryWithWrongAndSwappedAddresses_noSecondClusterServes(int seed) {
+        try (var cluster = new OperatedCluster(seed, true, 4)) {
+            var initial = cluster.hosts.subList(0, 3);
+            var survivor = cluster.hosts.getLast();
+            var urls = new ArrayList<>(
+                    Lists.transform(initial, host -> host.addresses().listen()));
+            cluster.hosts.forEach(host -> host.setAddresses(host.addresses().discovering(List.copyOf(urls))));
+            loseAllButOne(cluster, survivor);
+            Collections.shuffle(urls, cluster.random);
+            initial.forEach(host -> host.setAddresses(host.addresses().movedTo(urls.removeLast())));
+            survivor.setAddresses(
+                    survivor.addresses().movedTo("http://10.0.1.4:2380").advertising(Addresses.UNRESOLVABLE));
+            survivor.startAsNewCluster();
+            initial.forEach(Host::start);
+            assertFalse(cluster.runUntil(20, () -> initial.stream().anyMatch(host -> host.openedApi() != null)));
+
+            restart(
+                    survivor,
+                    survivor.addresses().advertising(survivor.addresses().listen()));
+            cluster.awaitAllReady();
+            assertTrue(cluster.hosts.stream().allMatch(OperatedCluster::hasKey));
+            awaitUrlsRecorded(cluster);
+        }
+    }
+
+    private static void loseAllButOne(OperatedCluster cluster, Host survivor) {
+        cluster.start();
+        cluster.await("the survivor has the key", 5, () -> OperatedCluster.hasKey(survivor));
+        survivor.stopGracefully();
+        cluster.await("the survivor has stopped", 30, () -> !survivor.isRunning());
+        for (var host : cluster.hosts) if (host != survivor) host.loseDisk(ExitCause.KILLED);
     }
 
     /** The round trip takes 600 ms with the default election timeout, and twice as long with a longer one. */
