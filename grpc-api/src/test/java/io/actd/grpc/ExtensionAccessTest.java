@@ -20,6 +20,7 @@ import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
@@ -38,11 +39,15 @@ import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.SearchRequest;
+import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.raft.Payload;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -164,6 +169,45 @@ class ExtensionAccessTest {
         }
         earlier.get();
         assertEquals(TestServer.MEMBER_ID, response.get().getHeader().getMemberId());
+    }
+
+    @Test
+    void massDelete_prefixIsShownOnlyToItsReaders() {
+        for (int i = 0; i < 100; i++) put(root, "bob/mass/" + i, "actd-sequential", "false");
+        KVGrpc.newBlockingStub(root)
+                .deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(bytes("bob/mass/"))
+                        .setRangeEnd(bytes("bob/mass0"))
+                        .build());
+        var request = DiagnoseRequest.getDefaultInstance();
+        assertTrue(
+                ExtensionGrpc.newBlockingStub(root).diagnose(request).toString().contains("undo bob/mass/ --to"));
+        var report = ExtensionGrpc.newBlockingStub(ann).diagnose(request).toString();
+        assertTrue(report.contains("undo PREFIX --to") && !report.contains("bob"), report);
+    }
+
+    @Test
+    void statusToken_givesAccessOnlyToTheStatus() {
+        var extension = ExtensionGrpc.newBlockingStub(server.channel());
+        var login = StatusAuthenticateRequest.newBuilder().setName("root");
+        assertTrue(errorOf(() ->
+                        extension.statusAuthenticate(login.setPassword("wrong").build()))
+                .endsWith(EtcdError.AUTH_FAILED.text()));
+        var headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                extension.statusAuthenticate(login.setPassword("pw").build()).getToken());
+        var limited =
+                ClientInterceptors.intercept(server.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
+
+        assertEquals(TestServer.MEMBER_ID, status(limited).getLeader());
+        var invalid = "UNAUTHENTICATED " + EtcdError.INVALID_AUTH_TOKEN.text();
+        var read = RangeRequest.newBuilder()
+                .setKey(bytes("a"))
+                .setSerializable(true)
+                .build();
+        assertEquals(invalid, errorOf(() -> KVGrpc.newBlockingStub(limited).range(read)));
+        assertEquals(invalid, errorOf(() -> put(limited, "a", "actd-sequential", "false")));
     }
 
     @Test

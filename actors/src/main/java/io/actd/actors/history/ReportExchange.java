@@ -160,7 +160,7 @@ public final class ReportExchange {
     }
 
     private MemberReport ownReport(HistoryPosition after) {
-        var report = history.report(after);
+        var report = history.report(after).addAllOtherIncarnations(connections.otherIncarnations());
         for (var other : member.state().members().all()) {
             if (other.getID() != member.memberId() && !connections.isConnected(other.getID()))
                 report.addDisconnectedPeers(other.getID());

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.Table;
 import io.actd.protocol.GoDuration;
+import io.actd.protocol.diagnosis.Survivors;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MemberStatus;
@@ -56,6 +57,8 @@ final class ClusterReport {
 
     String text(Function<Table, String> layout) {
         var lines = new ArrayList<>(List.of(summary(), mode()));
+        if (status.getLeader() == 0 && reachable(voters) < quorum)
+            lines.add(1, printable(new Survivors(status).describe()));
         for (var alarm : alarms()) lines.add("Alarm: " + alarm);
         if (managed.getDrainedCount() > 0)
             lines.add("Drained names: " + printable(String.join(", ", managed.getDrainedList())));

@@ -1,10 +1,12 @@
 package io.actd.cli.actdctl;
 
+import com.google.common.collect.Maps;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.Table;
 import io.actd.cli.rpc.RpcClient;
 import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.diagnosis.Diagnosis;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
@@ -17,7 +19,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
@@ -65,6 +70,7 @@ final class DoctorCommand extends ClientCommand {
             if (call.state() == Future.State.FAILED)
                 findings.add(failed(endpoint, call.exceptionNow(), best.isEmpty()));
         });
+        compareClusters(calls).ifPresent(findings::addFirst);
         if (best.isEmpty()) explainFailures(findings);
         var recent = response.getEventsList().stream().limit(events).toList();
         boolean complete = best.filter(Result::complete).isPresent();
@@ -80,13 +86,35 @@ final class DoctorCommand extends ClientCommand {
                         client.call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance()), true);
             } catch (RpcException e) {
                 if (e.code() != RpcException.UNIMPLEMENTED) throw e;
+                var diagnosis = EtcdStatuses.read(client);
                 return new Result(
                         DiagnoseResponse.newBuilder()
-                                .addAllFindings(EtcdStatuses.read(client).findings())
+                                .setHeader(diagnosis.status().getHeader())
+                                .addAllFindings(diagnosis.findings())
                                 .build(),
                         false);
             }
         }
+    }
+
+    /** etcd and actd 0.2 report no incarnation, so theirs matches any other. */
+    private static Optional<Finding> compareClusters(Map<URI, Future<Result>> calls) {
+        var responses = Maps.transformValues(
+                Maps.filterValues(calls, call -> call.state() == Future.State.SUCCESS),
+                call -> call.resultNow().response());
+        var ids = responses.values().stream().map(each -> each.getHeader().getClusterId());
+        var incarnations = responses.values().stream()
+                .map(DiagnoseResponse::getIncarnation)
+                .filter(id -> id != 0);
+        if (ids.distinct().count() <= 1 && incarnations.distinct().count() <= 1) return Optional.empty();
+        var evidence = new StringJoiner(" ");
+        responses.forEach((endpoint, each) -> evidence.add("%s has cluster ID %x%s and revision %d."
+                .formatted(
+                        endpoint,
+                        each.getHeader().getClusterId(),
+                        each.getIncarnation() == 0 ? "" : ", incarnation " + Long.toHexString(each.getIncarnation()),
+                        each.getHeader().getRevision())));
+        return Optional.of(Diagnosis.secondCluster(evidence.toString()).build());
     }
 
     private static Finding failed(URI endpoint, Throwable failure, boolean critical) {

@@ -60,7 +60,7 @@ final class EtcdStatuses {
                             MemberReport.newBuilder().setResources(sizes).build(), 0, 0));
         });
         return new Diagnosis(
-                cluster.build(), observations, List.of(), System.currentTimeMillis(), Duration.ZERO, false);
+                cluster.build(), observations, List.of(), List.of(), System.currentTimeMillis(), Duration.ZERO, false);
     }
 
     private static StatusResponse status(Member member, RpcClient.Settings settings) {

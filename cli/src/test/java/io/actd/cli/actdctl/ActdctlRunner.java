@@ -4,10 +4,11 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs {@code actdctl} within the test. */
+/** Runs {@code actdctl} within the test. With an empty endpoint, the arguments name the endpoints. */
 record ActdctlRunner(String endpoint) {
     /** The output and the exit status of a command. */
     record Result(int exitCode, String out, String err) {}
@@ -18,9 +19,11 @@ record ActdctlRunner(String endpoint) {
 
     /** The default timeout is too short for a busy machine. The command timeout also extends the time to connect. */
     Map<String, String> environment(String... args) {
-        return Stream.of(args).anyMatch(arg -> arg.startsWith("--command-timeout"))
-                ? Map.of("ETCDCTL_ENDPOINTS", endpoint)
-                : Map.of("ETCDCTL_ENDPOINTS", endpoint, "ETCDCTL_COMMAND_TIMEOUT", "60s");
+        var variables = new HashMap<String, String>();
+        if (!endpoint.isEmpty()) variables.put("ETCDCTL_ENDPOINTS", endpoint);
+        if (Stream.of(args).noneMatch(arg -> arg.startsWith("--command-timeout")))
+            variables.put("ETCDCTL_COMMAND_TIMEOUT", "60s");
+        return variables;
     }
 
     /** Runs a command with {@code input} on standard input. */

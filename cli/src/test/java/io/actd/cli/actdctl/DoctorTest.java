@@ -1,52 +1,47 @@
 package io.actd.cli.actdctl;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static io.actd.cli.actdctl.TestCluster.DELAY;
+import static io.actd.cli.actdctl.TestCluster.INTERVAL;
+import static io.actd.cli.actdctl.TestCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.actd.actors.member.MemberApi;
-import io.actd.actors.peer.PeerAddress;
+import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
-import io.actd.actors.peer.PeerNetwork;
-import io.actd.actors.peer.PeerTransport;
-import io.actd.node.config.NodeConfig;
-import io.actd.node.server.HostProcess;
-import io.actd.node.server.Node;
-import io.actd.node.server.NodeExit;
-import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Failpoints;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.TlsOptions;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.wal.WalFailpoints;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
 import io.actd.protocol.extension.HistoryPosition;
+import io.actd.raft.Message;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -54,150 +49,38 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Injects faults into real members, and waits for their findings. */
+/**
+ * Produces each incident that doctor knows in real members, runs the advised commands, and checks that they help. Where the advice is
+ * in prose, or its command would change the machine, the test removes the cause itself.
+ */
 @Tag("slow")
 class DoctorTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration INTERVAL = Duration.ofMillis(250);
-    private static final Duration DELAY = Duration.ofMillis(300);
-
     @TempDir
     Path dir;
 
-    private final int[] ports = Ports.free(6);
-    private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
-    private final Failpoints failpoints = new Failpoints();
-    private final Map<String, String> flags = new HashMap<>();
-    private final ActdctlRunner ctl = new ActdctlRunner(url(0));
-    private String user = "";
-    private volatile Predicate<PeerMessage> dropped = message -> false;
-    private volatile Predicate<PeerMessage> delayed = message -> false;
+    private TestCluster cluster;
+    private String login = "";
 
-    private final class FaultyTransport implements PeerTransport {
-        private final PeerTransport peers;
+    /** The values for the words in capitals in commands. */
+    private final Map<String, String> placeholders = new HashMap<>();
 
-        FaultyTransport(PeerTransport peers) {
-            this.peers = peers;
-        }
-
-        @Override
-        public void send(PeerMessage message) {
-            if (delayed.test(message)) Clock.system().schedule(DELAY, () -> peers.send(message));
-            else if (!dropped.test(message)) peers.send(message);
-        }
-
-        @Override
-        public void members(Collection<PeerAddress> members) {
-            peers.members(members);
-        }
-
-        @Override
-        public void introduce(PeerAddress member) {
-            peers.introduce(member);
-        }
-
-        @Override
-        public void leader(long memberId) {
-            peers.leader(memberId);
-        }
-    }
-
-    private final class Host implements HostProcess, Clock {
-        private final long skewMillis;
-
-        Host(long skewMillis) {
-            this.skewMillis = skewMillis;
-        }
-
-        @Override
-        public PeerNetwork network(PeerNetwork network) {
-            return (guardian, self, listener) -> new FaultyTransport(network.open(guardian, self, listener));
-        }
-
-        @Override
-        public Config overrides() {
-            return ConfigFactory.parseString("actd.sample-interval = 200 ms");
-        }
-
-        @Override
-        public void onExit(NodeExit exit, String reason) {}
-
-        @Override
-        public Clock clock() {
-            return this;
-        }
-
-        @Override
-        public long nanoTime() {
-            return System.nanoTime();
-        }
-
-        @Override
-        public long epochMillis() {
-            return System.currentTimeMillis() + skewMillis;
-        }
-
-        @Override
-        public void schedule(Duration delay, Runnable task) {
-            Clock.system().schedule(delay, task);
-        }
+    @BeforeEach
+    void create() {
+        cluster = new TestCluster(dir);
     }
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(Node::stop);
+        cluster.close();
     }
 
-    private String url(int index) {
-        return "http://127.0.0.1:" + ports[index];
-    }
-
-    private void start(int count, Map<String, String> more) {
-        flags.putAll(more);
-        flags.put(
-                "initial-cluster",
-                IntStream.range(0, count)
-                        .mapToObj(i -> "m" + i + "=" + url(3 + i))
-                        .collect(Collectors.joining(",")));
-        try (var threads = Executors.newCachedThreadPool()) {
-            IntStream.range(0, count)
-                    .mapToObj(i -> CompletableFuture.runAsync(() -> startMember(i), threads))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
-    }
-
-    /** The clock of m2 is ahead. */
-    private void startMember(int index) {
-        var own = MemberFlags.of("m" + index, dir.resolve("m" + index), url(index), url(3 + index));
-        own.putAll(flags);
-        nodes.put(
-                index,
-                assertDoesNotThrow(
-                        () -> Node.start(NodeConfig.parse(own), failpoints, new Host(index == 2 ? 30_000 : 0))));
-    }
-
-    private MemberApi member(int index) {
-        return Objects.requireNonNull(nodes.get(index)).member();
-    }
-
-    private void stopMember(int index) {
-        Objects.requireNonNull(nodes.remove(index)).stop();
-    }
-
-    private ActdctlRunner.Result run(String command) {
-        return ctl.run((command + " --dial-timeout=60s --command-timeout=60s"
-                        + (user.isEmpty() ? "" : " --user=" + user + ":pw"))
-                .split(" "));
-    }
-
-    private void succeed(String command) {
-        var result = run(command);
-        assertEquals(0, result.exitCode(), command + ": " + result.err());
+    private TestCluster.Host m(int number) {
+        return cluster.host(number);
     }
 
     private String sees(String... texts) {
@@ -213,20 +96,74 @@ class DoctorTest {
     }
 
     private String awaitReport(Runnable action, Predicate<String> condition) {
-        var last = new AtomicReference<ActdctlRunner.Result>();
-        return assertDoesNotThrow(
-                () -> Polling.await("the report", TIMEOUT, INTERVAL, () -> {
+        var result = TestCluster.await(
+                () -> {
                     action.run();
-                    var result = run("doctor --events=1000");
-                    last.set(result);
-                    assertEquals(result.out().contains("No problems found.") ? 0 : 1, result.exitCode());
-                    return Optional.of(result.out()).filter(condition);
-                }),
-                last::toString);
+                    return cluster.actdctl("doctor --events=1000" + login);
+                },
+                report -> condition.test(report.out()));
+        assertEquals(result.out().contains("No problems found.") ? 0 : 1, result.exitCode());
+        return result.out();
+    }
+
+    /**
+     * Runs the commands of the first finding of a check.
+     *
+     * @param notRun the beginnings of the commands that cannot run within a test
+     */
+    private void follow(String check, String report, String... notRun) {
+        assertTrue(report.contains("[" + check + "]\n"), report);
+        var finding = report.split("\\[" + check + "]\n", -1)[1].split("\n\n", -1)[0];
+        var commands = new ArrayList<>(Pattern.compile("(?m)^ +\\$ (.*)")
+                .matcher(finding)
+                .results()
+                .map(line -> line.group(1))
+                .toList());
+        for (var beginning : notRun) assertTrue(commands.removeIf(command -> command.startsWith(beginning)), finding);
+        for (var command : commands) {
+            for (var word : placeholders.entrySet()) command = command.replace(word.getKey(), word.getValue());
+            if (command.startsWith("actdctl ")) cluster.retry(command.substring("actdctl ".length()) + login);
+            else if (command.startsWith("actd FLAGS ")) restartAll(TestCluster.flags(TestCluster.words(command)));
+            else TestCluster.execute(TestCluster.words(command));
+        }
+    }
+
+    private void restartAll(Map<String, String> flags) {
+        var members = cluster.running();
+        cluster.close();
+        TestCluster.start(members, flags);
+    }
+
+    /** Puts the keys {@code PREFIX00000} and so on, each in its own log entry. */
+    private void fill(String prefix, int count) {
+        var settings = new RpcClient.Settings(
+                List.of(URI.create(m(1).clientUrl)),
+                new TlsOptions(null, null, null, false),
+                TIMEOUT,
+                TIMEOUT,
+                "",
+                "",
+                "");
+        try (var client = new RpcClient(settings)) {
+            for (int first = 0; first < count; first += 200)
+                client.callAll(
+                        KVGrpc.getPutMethod(),
+                        IntStream.range(first, Math.min(count, first + 200))
+                                .mapToObj(i -> PutRequest.newBuilder()
+                                        .setKey(ByteString.copyFromUtf8("%s%05d".formatted(prefix, i)))
+                                        .build())
+                                .toList());
+        }
+    }
+
+    private Runnable putLargeValue() {
+        var value = new byte[100_000];
+        new Random(1).nextBytes(value);
+        return () -> cluster.actdctl("put a " + Base64.getEncoder().encodeToString(value));
     }
 
     private String post(HttpClient http, String token, String path, String json) {
-        var request = HttpRequest.newBuilder(URI.create(url(0) + "/v3/" + path))
+        var request = HttpRequest.newBuilder(URI.create(m(1).clientUrl + "/v3/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
         if (!token.isEmpty()) request.header("Authorization", token);
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
@@ -234,21 +171,49 @@ class DoctorTest {
                 .body();
     }
 
+    private static Set<String> find(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Test
+    void everyCheck_isDocumentedAndFollowedHere() throws IOException {
+        var sources =
+                new StringBuilder(Files.readString(Path.of("src/main/java/io/actd/cli/actdctl/DoctorCommand.java")));
+        try (var files = Files.newDirectoryStream(Path.of("../protocol/src/main/java/io/actd/protocol/diagnosis"))) {
+            for (var file : files) sources.append(Files.readString(file));
+        }
+        var checks = find("(?:found\\.add|setCheck)\\(\\s*\"([a-z-]+)\"", sources.toString());
+        var table = Files.readString(Path.of("../docs/operations/troubleshooting.md"))
+                .split("\n## ", -1)[1];
+        assertEquals(checks, find("(?m)(?<=^\\| |`, )`([a-z-]+)`", table));
+        assertEquals(
+                checks,
+                find(
+                        "follow\\(\\s*\"([a-z-]+)\"",
+                        Files.readString(Path.of("src/test/java/io/actd/cli/actdctl/DoctorTest.java"))));
+    }
+
     @Test
     void noMember_reportsTheEndpoint() {
-        var result = ctl.run("doctor", "-w", "json", "--dial-timeout=100ms");
+        var result = cluster.actdctl("doctor --dial-timeout=100ms --endpoints " + m(1).clientUrl);
         assertEquals(1, result.exitCode());
-        assertTrue(result.out().contains("gives no diagnosis"), result.out());
+        follow("endpoint", result.out());
+        cluster.start(1, Map.of());
+        seesNo("[endpoint]");
     }
 
     @Test
     void staleBackup_isReportedUntilABackupRuns() throws Exception {
-        start(1, Map.of());
+        cluster.start(1, Map.of());
         // A slow sync during the start counts for a minute.
-        sees("No problems found.", "m0 started", "became the leader");
-        member(0).events().history().backups().onReport(3_600_000);
-        sees("[stale-backup]");
-        try (var backup = new ContinuousBackup(url(0), "unused", dir.resolve("backup"))) {
+        sees("No problems found.", "m1 started", "became the leader");
+        m(1).member().events().history().backups().onReport(3_600_000);
+        follow("stale-backup", sees("[stale-backup]"), "actdctl backup run DESTINATION");
+        try (var backup = new ContinuousBackup(m(1).clientUrl, "unused", dir.resolve("backup"))) {
             backup.awaitSaved();
             sees("A snapshot was downloaded");
             seesNo("[stale-backup]");
@@ -256,16 +221,26 @@ class DoctorTest {
     }
 
     @Test
-    void slowDisk_becomesCriticalWhenASyncHangs() {
-        start(1, Map.of());
-        failpoints.arm(WalFailpoints.IN_SYNC, name -> LockSupport.parkNanos(DELAY.toNanos()));
-        seesWhile(() -> run("put a b"), "WARNING: The disk of m0 is slow", "on average");
+    void slowDisk_leaderIsMovedAndAHangingSyncIsCritical() {
+        cluster.start(3, Map.of("election-timeout", "3000"));
+        var slow = m(1).failpoints;
+        slow.arm(WalFailpoints.IN_SYNC, name -> LockSupport.parkNanos(DELAY.toNanos()));
+        Runnable leadAndWrite = () -> {
+            cluster.actdctl("move-leader m1");
+            cluster.actdctl("put a b");
+        };
+        follow(
+                "slow-disk",
+                seesWhile(leadAndWrite, "WARNING: The disk of m1 is slow", "on average", "move-leader"),
+                "iostat");
+        assertFalse(cluster.succeed("cluster status").contains("m1 leads"));
+
         var repaired = new CompletableFuture<Boolean>();
-        failpoints.arm(WalFailpoints.IN_SYNC, name -> repaired.join());
+        slow.arm(WalFailpoints.IN_SYNC, name -> repaired.join());
         try {
             seesWhile(
-                    () -> ctl.run("put", "a", "b", "--command-timeout=5s"),
-                    "CRITICAL: The disk of m0 is slow",
+                    () -> cluster.actdctl("put a b --command-timeout=5s --endpoints " + m(2).clientUrl),
+                    "CRITICAL: The disk of m1 is slow",
                     "has not returned");
         } finally {
             repaired.complete(true);
@@ -273,45 +248,74 @@ class DoctorTest {
     }
 
     @Test
-    void fullStore_suggestedCommandsRepairIt() {
-        start(1, Map.of("quota-backend-bytes", "2000000"));
-        var value = new byte[100_000];
-        new Random(1).nextBytes(value);
-        var report = seesWhile(
-                () -> run("put a " + Base64.getEncoder().encodeToString(value)),
-                "[store-full]",
-                "[no-compaction]",
-                "[alarm]",
-                "NOSPACE was raised",
-                "had reached the space quota");
-        Pattern.compile("\\$ actdctl (.*)")
-                .matcher(report)
-                .results()
-                .map(command -> command.group(1))
-                .distinct()
-                .forEach(this::succeed);
-        List.of("[store-full]", "[no-compaction]", "[alarm]").forEach(this::seesNo);
-        sees("was discarded", "NOSPACE was cleared");
+    void massDelete_isUndoneAlthoughTheHistoryIsLongAndTheStoreIsFull() {
+        cluster.start(1, Map.of("quota-backend-bytes", "4000000"));
+        fill("jobs/", 1000);
+        fill("jobs/", 1000);
+        seesWhile(putLargeValue(), "[no-compaction]");
+        cluster.succeed("del --prefix jobs/");
+        var report = sees("1000 keys were deleted under jobs/ [mass-delete]");
+        assertFalse(report.contains("[no-compaction]"), report);
+
+        restartAll(Map.of());
+        follow("store-full", seesWhile(putLargeValue(), "[store-full]"));
+        follow("mass-delete", sees("[mass-delete]"));
+        assertTrue(cluster.succeed("get --prefix jobs/ --count-only -w fields").contains("\"Count\" : 1000"));
+        seesNo("[mass-delete]");
     }
 
     @Test
-    void nearlyFullHeap_isReported() {
-        start(1, Map.of());
-        var heap = member(0).memory().of(MemoryBudgets.Budget.STATE);
-        heap.measureWith(() -> heap.limitBytes() / 100 * 85);
-        sees("[heap-full]", "-Xmx");
+    void fullStore_acceptsWritesAgain() {
+        cluster.start(1, Map.of("quota-backend-bytes", "2000000"));
+        follow("no-compaction", seesWhile(putLargeValue(), "[no-compaction]"));
+        var report = seesWhile(
+                putLargeValue(), "[store-full]", "[alarm]", "NOSPACE was raised", "had reached the space quota");
+        assertFalse(report.contains("[no-compaction]"), report);
+        follow("alarm", report);
+        List.of("[store-full]", "[alarm]").forEach(this::seesNo);
+        sees("was discarded", "NOSPACE was cleared");
+        cluster.succeed("put a b");
+    }
+
+    @Test
+    void corruptAlarm_hashesCanBeCompared() {
+        cluster.start(1, Map.of());
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            post(
+                    http,
+                    "",
+                    "maintenance/alarm",
+                    "{'action':'ACTIVATE','alarm':'CORRUPT','memberID':'%s'}"
+                            .formatted(Long.toUnsignedString(m(1).member().memberId())));
+        }
+        follow("alarm", sees("CORRUPT is active"));
+        cluster.succeed("alarm disarm");
+        seesNo("[alarm]");
+    }
+
+    @Test
+    void nearlyFullHeap_isFreedByTheCompaction() {
+        cluster.start(1, Map.of());
+        fill("a", 1);
+        fill("a", 1);
+        var store = m(1).member().state().store();
+        var heap = m(1).member().memory().of(MemoryBudgets.Budget.STATE);
+        heap.measureWith(() -> store.recordCount() > store.keyCount() ? heap.limitBytes() / 100 * 85 : 0);
+        follow("heap-full", sees("[heap-full]"), "ACTD_JAVA_OPTS=-Xmx");
+        seesNo("[heap-full]");
     }
 
     @Test
     void flood_isSampledAndNamedOnlyToRoot() {
-        start(1, Map.of("bcrypt-cost", "4"));
+        cluster.start(1, Map.of("bcrypt-cost", "4"));
         for (var name : List.of("root", "mallory", "ann")) {
-            succeed("user add " + name + ":pw");
-            succeed("role add " + name);
-            succeed("user grant-role " + name + " " + name);
+            cluster.succeed("user add " + name + ":pw");
+            cluster.succeed("role add " + name);
+            cluster.succeed("user grant-role " + name + " " + name);
         }
-        succeed("quota set --role mallory --max-request-rate 1");
-        succeed("auth enable");
+        cluster.succeed("quota set --role mallory --max-request-rate 2");
+        cluster.succeed("auth enable");
         try (var http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             var token = post(http, "", "auth/authenticate", "{'name':'mallory','password':'pw'}")
@@ -319,11 +323,9 @@ class DoctorTest {
             Runnable flood = () -> {
                 for (int i = 0; i < 200; i++) post(http, token, "kv/range", "{'key':'YQ=='}");
             };
-            user = "root";
-            seesWhile(flood, "The client user:mallory floods m0");
-            user = "ann";
-            assertFalse(seesWhile(flood, "A client floods m0").contains("mallory"));
-            user = "";
+            login = " --user=ann:pw";
+            assertFalse(seesWhile(flood, "A client floods m1").contains("mallory"));
+            login = "";
             sees("[endpoint]", "user name is empty");
 
             // JSON omits zeros.
@@ -334,73 +336,169 @@ class DoctorTest {
                 return Optional.of(post(http, token, "actd/diagnose", "{'samples_after':{}}"))
                         .filter(json -> fields.stream().allMatch(json::contains));
             });
+
+            login = " --user=root:pw";
+            placeholders.putAll(Map.of("ROLE", "mallory", "RATE", "1"));
+            follow("client-flood", seesWhile(flood, "The client user:mallory floods m1"));
+            m(1).skippedTime = Duration.ofMinutes(1);
+            seesNo("[client-flood]");
         }
     }
 
     @Test
     void etcd_isDiagnosedFromItsStatus() {
         var command = new ArrayList<>(List.of(Etcd.binary("etcd"), "--quota-backend-bytes=1"));
-        command.addAll(MemberFlags.arguments(MemberFlags.of("m0", dir.resolve("m0"), url(0), url(3))));
+        command.addAll(MemberFlags.arguments(m(1).flags));
+        login = " --user=root:unused --endpoints " + m(1).clientUrl;
         try (var etcd = new ExternalMember(command, Map.of(), dir.resolve("log"))) {
             etcd.awaitReady();
-            seesWhile(() -> run("put a b"), "NOSPACE is active for m0", "[store-full]", "The server is etcd");
+            seesWhile(
+                    () -> cluster.actdctl("put a b" + login),
+                    "NOSPACE is active for m1",
+                    "[store-full]",
+                    "The server is etcd");
         }
     }
 
     @Test
-    void shortLivedCertificateAndLargeReserve_areReported() throws Exception {
-        new TestCa(dir, "ca.crt").issue("m0", "m0", Duration.ofMinutes(10), TestCa.keys("EC", 256), true, "127.0.0.1");
-        start(
+    void shortLivedCertificateAndLargeReserve_areReportedUntilTheyAreReplaced() {
+        var ca = new TestCa(dir, "ca.crt");
+        var keys = TestCa.keys("EC", 256);
+        ca.issue("old", "m1", Duration.ofMinutes(10), keys, true, "127.0.0.1");
+        ca.issue("new", "m1", Duration.ofDays(365), keys, true, "127.0.0.1");
+        placeholders.putAll(Map.of("CERT_FILE", dir + "/old.crt", "RENEWED_FILE", dir + "/new.crt"));
+        cluster.start(
                 1,
                 Map.of(
-                        "listen-client-urls",
-                        url(0) + ",https://127.0.0.1:" + ports[1],
-                        "cert-file",
-                        dir.resolve("m0.crt").toString(),
-                        "key-file",
-                        dir.resolve("m0.key").toString(),
-                        "disk-reserve-bytes",
-                        Long.toString(dir.toFile().getUsableSpace() / 4 * 3)));
-        sees("[certificate-expiry]", "--cert-file", "[disk-full]");
+                        "listen-client-urls", m(1).clientUrl + ",https://127.0.0.1:" + Ports.free(),
+                        "cert-file", dir + "/old.crt",
+                        "key-file", dir + "/old.key",
+                        "disk-reserve-bytes", Long.toString(dir.toFile().getUsableSpace() / 4 * 3)));
+        follow("certificate-expiry", sees("[certificate-expiry]", "--cert-file"));
+        seesNo("[certificate-expiry]");
+        follow("disk-full", sees("[disk-full]"));
+        restartAll(Map.of("disk-reserve-bytes", "1000000"));
+        seesNo("[disk-full]");
     }
 
     @Test
-    void faultyNetwork_slowPeerAndElectionsAreExplained() {
-        start(3, Map.of());
-        sees("The clock of m2 differs");
-        long slow = member(1).memberId();
-        delayed = message -> message.from() == slow;
-        sees("m1 responds slowly");
-        delayed = message -> false;
-        dropped = message -> nodes.values().stream()
-                .map(Node::member)
+    void distantMemberWithAWrongClock_needsLongerTimeouts() {
+        m(3).clockSkew = Duration.ofSeconds(30);
+        cluster.start(3, Map.of());
+        follow("clock-skew", sees("The clock of m3 differs"), "timedatectl");
+        m(3).clockSkew = Duration.ZERO;
+        seesNo("[clock-skew]");
+
+        long distant = m(2).member().memberId();
+        cluster.delayed = message -> message.from() == distant;
+        follow("slow-peer", sees("m2 responds slowly"));
+        awaitReport(() -> {}, out -> out.contains("m2 started") && !out.contains("-peer]"));
+    }
+
+    @Test
+    void leadersKeepFailing_electionsAreExplained() {
+        cluster.start(3, Map.of());
+        var members = cluster.running().stream().map(TestCluster.Host::member).toList();
+        cluster.dropped = message -> members.stream()
                 .filter(each -> each.status().isLeader())
                 .anyMatch(leader -> leader.memberId() == message.from() || leader.memberId() == message.to());
-        sees("[frequent-elections]", "stepped down", "it had lost its quorum");
-        dropped = message -> false;
+        var report = sees("[frequent-elections]", "stepped down", "it had lost its quorum");
+        cluster.dropped = message -> message instanceof PeerMessage.Raft;
+        follow("no-leader", sees("[no-leader]"));
+        cluster.dropped = message -> false;
+        seesNo("[no-leader]");
+        follow("frequent-elections", report);
+        assertEquals("2000", m(1).flags.get("election-timeout"));
+        seesNo("[frequent-elections]");
+    }
+
+    @Test
+    void memberGetsNoEntries_lagsUntilItDoes() {
+        cluster.start(3, Map.of("election-timeout", "3000"));
+        cluster.retry("move-leader m1");
+        long behind = m(3).member().memberId();
+        cluster.dropped =
+                message -> message.to() == behind && message instanceof PeerMessage.Raft(Message.AppendEntries ignored);
+        fill("k", 10_001);
+        follow("lagging-peer", sees("m3 lags behind"));
+        cluster.dropped = message -> false;
+        seesNo("[lagging-peer]");
     }
 
     /** The steps are repeated, because an election may come between them. */
     @Test
-    void membersStop_causesOutliveThemAndNoQuorumIsNeeded() {
-        start(3, Map.of("election-timeout", "3000"));
-        Polling.await("m0 has samples of m1, before any client asks", TIMEOUT, INTERVAL, () -> {
+    void membersStop_causesOutliveThemAndTheDeadOneIsRemoved() {
+        cluster.start(3, Map.of("election-timeout", "3000"));
+        Polling.await("m1 has samples of m2, before any client asks", TIMEOUT, INTERVAL, () -> {
             var page = DiagnoseResponse.newBuilder();
-            member(0).events().history().readSamples(HistoryPosition.getDefaultInstance(), page);
+            m(1).member().events().history().readSamples(HistoryPosition.getDefaultInstance(), page);
             return page.getSamplesList().stream()
-                    .filter(sample -> sample.getMemberId() == member(1).memberId())
+                    .filter(sample -> sample.getMemberId() == m(2).member().memberId())
                     .findAny();
         });
-        var all = new ActdctlRunner(url(0) + "," + url(1) + "," + url(2));
         Runnable leadAndStop = () -> {
-            if (!nodes.containsKey(1)) startMember(1);
-            all.run("move-leader", "m0");
-            all.run("move-leader", "m1");
-            stopMember(1);
+            if (!m(2).isRunning()) m(2).start().member();
+            cluster.actdctl("move-leader m1");
+            cluster.actdctl("move-leader m2");
+            m(2).stop();
         };
-        seesWhile(leadAndStop, "because a client requested it", "m1 handed over, because it was shutting down");
-        sees("m1 is unreachable", "actdctl member remove m1");
-        stopMember(2);
-        sees("[no-quorum]");
+        seesWhile(leadAndStop, "because a client requested it", "m2 handed over, because it was shutting down");
+        follow("unreachable-peer", sees("m2 is unreachable", "actdctl member remove m2"));
+        seesNo("[unreachable-peer]");
+    }
+
+    @Test
+    void quorumIsLost_missingVotersAreNamedAlsoAfterARestart() {
+        cluster.start(3, Map.of());
+        m(3).stop();
+        m(2).stop();
+        var advice = new String[] {"[no-quorum]", "The missing voters are m2, m3.", "m1 has applied most"};
+        assertFalse(sees(advice).contains("$ actdctl"));
+        m(1).stop();
+        m(1).start();
+        follow("no-quorum", sees(advice));
+        assertTrue(cluster.actdctl("cluster status").out().contains("The missing voters are m2, m3."));
+        m(2).start();
+        seesNo("[no-quorum]");
+        cluster.retry("put a b");
+    }
+
+    @Test
+    void oneMemberIsForcedIntoANewCluster_theSecondClusterIsReported() {
+        cluster.start(3, Map.of());
+        m(1).stop();
+        TestCluster.start(List.of(m(1)), Map.of("force-new-cluster", "true"));
+        sees(m(1).clientUrl + " has cluster ID", m(2).clientUrl + " has cluster ID");
+        login = " --endpoints " + m(2).clientUrl;
+        sees("[second-cluster]", "seen at the peer URLs " + m(1).peerUrl);
+        login = " --endpoints " + m(1).clientUrl;
+        follow("second-cluster", sees("[second-cluster]", m(2).peerUrl, m(3).peerUrl));
+        m(2).stop();
+        m(3).stop();
+        m(1).skippedTime = Duration.ofMinutes(1);
+        seesNo("[second-cluster]");
+    }
+
+    @Test
+    void managedClusterLacksVotersOrSpace_leaderRepairsIt() {
+        var hosts = List.of(m(1), m(2), m(3), m(4));
+        var flags = TestCluster.flags(MemberFlags.managed(
+                List.of("m1", "m2", "m3"),
+                hosts.stream().map(host -> host.peerUrl).toList(),
+                dir));
+        hosts.forEach(host -> host.flags.remove("initial-cluster"));
+        TestCluster.start(hosts, flags);
+
+        var heap = m(4).member().memory().of(MemoryBudgets.Budget.STATE);
+        heap.measureWith(() -> heap.limitBytes() + 1);
+        follow("out-of-service", sees("m4 rejects clients"));
+        heap.measureWith(() -> 0);
+        seesNo("[out-of-service]");
+
+        cluster.retry("cluster pause");
+        cluster.retry("member remove m3");
+        m(3).stop();
+        follow("too-few-voters", sees("The cluster has 2 of 3 wanted voters"));
+        seesNo("[too-few-voters]");
     }
 }

@@ -13,6 +13,7 @@ import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -78,6 +79,7 @@ public final class MvccStore {
     final KeyValueReader records;
     final CompactionQueue compactions;
     final OpenReads openReads;
+    final MassDeletes massDeletes;
     private final OperationCounters operations = new OperationCounters();
     // Covers only bucket {@code key}, because the records of other buckets are few and small.
     final RecordStats recordStats;
@@ -102,6 +104,7 @@ public final class MvccStore {
         this.backend = backend;
         this.environment = environment;
         this.index = loaded.index();
+        this.massDeletes = loaded.massDeletes;
         this.cache = new RecordCache(cacheBytes);
         this.records = new KeyValueReader(backend, cache);
         this.compactions = new CompactionQueue(backend);
@@ -135,6 +138,7 @@ public final class MvccStore {
             BufferedBackend backend, Environment environment, LeaseAttachmentListener leaseListener, long cacheBytes) {
         var loader = new StoreLoader(
                 environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4);
+        loader.massDeletes.onCompacted(StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED)));
         backend.forEach(Bucket.KEY, loader::add);
         return new MvccStore(backend, environment, loader, leaseListener, cacheBytes);
     }
@@ -152,6 +156,11 @@ public final class MvccStore {
     /** Returns the number of live keys. */
     public long keyCount() {
         return keyCount;
+    }
+
+    /** Returns the large deletes that no compaction has made final. */
+    public List<MassDeletes.Run> massDeletes() {
+        return massDeletes.runs();
     }
 
     /** Returns the number of revisions and tombstones that no compaction has deleted. */
@@ -440,6 +449,7 @@ public final class MvccStore {
         if (error != null) return error;
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
+        massDeletes.onCompacted(atRevision);
         // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
         compactions.add(new PhysicalCompaction(this, atRevision, previous, compactions.dropLastIfFull()));
         if (sizeListener != null) sizeListener.onCompacted();

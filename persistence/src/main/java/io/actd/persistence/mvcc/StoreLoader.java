@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the key index from the records, which arrive in revision order (spec FM-66). */
@@ -8,6 +9,7 @@ final class StoreLoader {
     private final IndexBuilder index;
     // The lease of each live key that has one.
     private final PackedKeyMap leases = new PackedKeyMap();
+    final MassDeletes massDeletes = new MassDeletes();
     private long lastMain;
     private long records;
     private long recordBytes;
@@ -22,6 +24,7 @@ final class StoreLoader {
     }
 
     void add(byte[] recordKey, byte[] record) {
+        if (RevisionKeys.main(recordKey) != lastMain) massDeletes.onCommit();
         lastMain = RevisionKeys.main(recordKey);
         records++;
         recordBytes += recordKey.length + record.length;
@@ -37,7 +40,12 @@ final class StoreLoader {
                 metadata.key().length + metadata.valueBytes(),
                 metadata.createRevision(),
                 metadata.version()));
-        if (metadata.lease() != 0 || leases.size() > 0) leases.put(metadata.key(), metadata.lease());
+        long formerLease =
+                metadata.lease() != 0 || leases.size() > 0 ? leases.put(metadata.key(), metadata.lease()) : 0;
+        var key = UnsafeByteOperations.unsafeWrap(metadata.key());
+        if (!RevisionKeys.isTombstone(recordKey)) massDeletes.onPut(key);
+        // A tombstone does not say why the key was deleted. If it had a lease, that has probably ended.
+        else if (formerLease == 0) massDeletes.onDelete(lastMain, key);
     }
 
     void drainLeases(MvccStore.LeaseAttachmentListener listener) {
@@ -46,6 +54,7 @@ final class StoreLoader {
 
     /** Builds the index. Call it once, after the last record. */
     KeyIndex index() {
+        massDeletes.onCommit();
         return index.build();
     }
 

@@ -38,6 +38,7 @@ public final class WriteTxn {
     private long addedKeys;
     private long addedBytes;
     private long bufferedBytes;
+    private boolean revokesLease;
     private boolean committed;
 
     WriteTxn(MvccStore store) {
@@ -80,6 +81,7 @@ public final class WriteTxn {
     public KeyValue put(ByteString key, ByteString value, long lease) {
         checkOpen();
         puts++;
+        store.massDeletes.onPut(key);
         putBytes += (long) key.size() + value.size();
         var indexKey = key.toByteArray();
         int sub = nextSub++;
@@ -117,6 +119,11 @@ public final class WriteTxn {
         else events.add(Event.newBuilder().setType(type).setKv(kv).build());
     }
 
+    /** Declares that this write deletes the keys of a lease that ends. No undo restores them, so they are not a mass delete. */
+    public void markAsLeaseRevocation() {
+        revokesLease = true;
+    }
+
     /** Deletes the keys of the range and returns their number. */
     public long delete(KeyRange range) {
         return delete(range, key -> {});
@@ -139,6 +146,7 @@ public final class WriteTxn {
             }
             store.index.delete(indexKey, main, sub);
             addedKeys--;
+            if (!revokesLease) store.massDeletes.onDelete(main, key);
             add(
                     RevisionKeys.tombstone(main, sub),
                     KeyValueDecoder.tombstone(indexKey),
@@ -163,6 +171,7 @@ public final class WriteTxn {
         committed = true;
         store.operations().recordTxn(ranges, puts, deletes, putBytes);
         if (sizeListener != null) sizeListener.onCommit();
+        store.massDeletes.onCommit();
         store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
         return ownRevision();
     }

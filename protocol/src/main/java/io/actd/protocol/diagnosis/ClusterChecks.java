@@ -1,7 +1,9 @@
 package io.actd.protocol.diagnosis;
 
 import static io.actd.protocol.diagnosis.Findings.duration;
+import static io.actd.protocol.diagnosis.Findings.quoted;
 
+import com.google.protobuf.ByteString;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.ClusterEvent;
@@ -23,8 +25,11 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
 
     void run() {
         quorum();
+        voters();
+        secondCluster();
         alarms();
         elections();
+        cluster.massDeletes().forEach(this::massDelete);
         compaction();
         backup();
     }
@@ -45,26 +50,101 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         var evidence = cluster.observer() + " knows no leader. " + reachable + " of " + voters.size()
                 + " voters are reachable, and a leader needs " + quorum + ".";
         if (reachable < quorum) {
+            var survivors = new Survivors(cluster.status());
             found.add("no-quorum", "There is no quorum")
                     .setCritical(true)
-                    .setEvidence(evidence)
+                    .setEvidence(evidence + " " + survivors.describe())
                     .setAdvice(
-                            "Start or reconnect the missing voters. Only if their data is lost for good, restore a backup, or restart one member with --force-new-cluster.")
-                    .addCommands("actdctl member list -w table");
+                            "Start or reconnect the missing voters. If they are running, ask them too: they may have a quorum without "
+                                    + cluster.observer()
+                                    + ". Only if their data is lost for good, restore a backup, or stop all members and start "
+                                    + survivors.mostApplied().map(cluster::name).orElse("one")
+                                    + " once with --force-new-cluster.");
         } else {
             found.add("no-leader", "There is no leader")
                     .setCritical(true)
                     .setEvidence(evidence)
                     .setAdvice(
-                            "If this lasts longer than an election, check the voters' disks and the connections between their peer URLs.")
-                    .addCommands("actdctl member list -w table");
+                            "If this lasts longer than an election, check the voters' disks and the connections between their peer URLs.");
         }
     }
 
+    /** With manual membership, nothing says how many voters are wanted. */
+    private void voters() {
+        var settings = cluster.status().getManaged().getSettings();
+        var members = cluster.status().getMembersList();
+        long voters = members.stream()
+                .filter(each -> !each.getMember().getIsLearner())
+                .count();
+        long missing = settings.getVoters() - voters;
+        if (missing <= 0) return;
+        long replicas = members.stream()
+                .filter(each -> each.getMember().getIsLearner()
+                        && each.getReachable()
+                        && each.getProblem().isEmpty())
+                .count();
+        var finding = found.add(
+                        "too-few-voters",
+                        "The cluster has " + voters + " of " + settings.getVoters() + " wanted voters")
+                .setEvidence("It has " + replicas + " healthy " + (replicas == 1 ? "replica" : "replicas")
+                        + " that could get a vote"
+                        + (settings.getPaused() ? ", and managed membership is paused." : "."))
+                .setAdvice((replicas < missing
+                                ? "Start " + (missing - replicas) + " more "
+                                        + (missing - replicas == 1 ? "member" : "members") + " with the usual flags. "
+                                : "")
+                        + "The leader promotes replicas once they have caught up"
+                        + (settings.getPaused() ? ", but not while it is paused." : "."));
+        if (settings.getPaused()) finding.addCommands("actdctl cluster resume");
+    }
+
+    private void secondCluster() {
+        var addresses = cluster.reports()
+                .flatMap(report -> report.getOtherIncarnationsList().stream())
+                .distinct()
+                .sorted()
+                .limit(MAX_NAMES)
+                .toList();
+        if (addresses.isEmpty()) return;
+        found.add(Diagnosis.secondCluster(
+                "Members of another cluster, or of another incarnation of this one, were just seen at the peer URLs "
+                        + String.join(", ", addresses) + "."));
+    }
+
+    private void massDelete(MassDelete delete) {
+        var prefix = delete.prefix() == null ? null : printableStart(delete.prefix());
+        var revisions = delete.lastRevision() == delete.afterRevision() + 1
+                ? "in revision " + delete.lastRevision()
+                : "in the revisions " + (delete.afterRevision() + 1) + " to " + delete.lastRevision();
+        var to = "--to " + delete.afterRevision();
+        var argument = prefix == null ? "PREFIX" : quoted(prefix);
+        found.add(
+                        "mass-delete",
+                        delete.keys() + " keys were deleted"
+                                + (prefix == null || prefix.isEmpty() ? "" : " under " + prefix))
+                .setEvidence("They were deleted " + revisions
+                        + (delete.unixMillis() == 0
+                                ? ""
+                                : ", " + duration(Math.max(0, cluster.unixMillis() - delete.unixMillis())) + " ago")
+                        + ". The store now has " + cluster.status().getKeys()
+                        + (cluster.status().getKeys() == 1 ? " key." : " keys."))
+                .setAdvice(
+                        "If this was a mistake, undo it before the next compaction, which may be an automatic one. The undo also reverts later changes to "
+                                + ("".equals(prefix) ? "all other keys" : "this prefix")
+                                + ", so read its preview before you confirm. If the delete was intended, this warning ends with the next compaction."
+                                + (prefix == null ? " Only a user who may read the prefix sees it here." : ""))
+                .addCommands("actdctl undo "
+                        + (prefix != null && prefix.startsWith("-") ? to + " -- " + argument : argument + " " + to));
+    }
+
+    /** Cuts a prefix before the first byte that an operator could not paste. */
+    private static String printableStart(ByteString prefix) {
+        return prefix.toStringUtf8().split("[\\p{C}\\uFFFD]", 2)[0];
+    }
+
     private void alarms() {
-        alarm(AlarmType.NOSPACE, "Writes that need space are rejected").ifPresent(finding -> finding.setAdvice(
-                        "Free space in the store, in the heap or on the disk. The compaction discards all history.")
-                .addCommands(cluster.compactCommand())
+        alarm(AlarmType.NOSPACE, "Writes that need space are rejected").ifPresent(finding -> cluster.withCompaction(
+                        finding.setAdvice("Free space in the store, in the heap or on the disk."))
                 .addCommands("actdctl defrag --cluster")
                 .addCommands("actdctl alarm disarm"));
         alarm(AlarmType.CORRUPT, "The members' data differs").ifPresent(finding -> finding.setAdvice(
@@ -102,7 +182,9 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                         + Math.min(50_000, 2 * cluster.electionTimeout().toMillis()));
     }
 
+    /** Nothing is urgent here, so no compaction is advised that would end the chance to undo a recent mistake. */
     private void compaction() {
+        if (!cluster.massDeletes().isEmpty()) return;
         if (cluster.recent(ClusterEvent.Kind.COMPACTION, COMPACTION_PERIOD)
                 .findAny()
                 .isPresent()) return;
@@ -120,9 +202,9 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 .setEvidence("The store of " + ByteSizes.text(store.getDbSize()) + " keeps " + store.getOldRecords()
                         + " old versions of keys, and "
                         + (never ? "was never compacted." : "was not compacted in the last hour."))
-                .setAdvice("Restart the members with automatic compaction, or discard all history now.")
-                .addCommands("actd FLAGS --auto-compaction-retention=1h")
-                .addCommands(cluster.compactCommand());
+                .setAdvice(
+                        "Restart the members with automatic compaction. Only changes within its retention can be undone from then on.")
+                .addCommands("actd FLAGS --auto-compaction-retention=1h");
     }
 
     /** A backup moves between members, so the most recent report counts. */

@@ -1,6 +1,5 @@
 package io.actd.protocol.diagnosis;
 
-import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.Finding;
@@ -17,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param observations by member ID
  * @param events newest first
+ * @param massDeletes oldest first
  * @param unixMillis the current time on the clock of the events
  * @param namesClients whether the reader may learn the names of clients
  */
@@ -24,6 +24,7 @@ public record Diagnosis(
         ClusterStatusResponse status,
         Map<Long, Observation> observations,
         List<ClusterEvent> events,
+        List<MassDelete> massDeletes,
         long unixMillis,
         Duration electionTimeout,
         boolean namesClients) {
@@ -36,7 +37,20 @@ public record Diagnosis(
             new PeerChecks(this, member, found).run();
             new ResourceChecks(this, member, found).run();
         }
+        if (status.getLeader() == 0) found.removeCommandsThatNeedALeader();
         return found.toList();
+    }
+
+    /** Returns the finding that two clusters are mixed up, for which a tool may have evidence of its own. */
+    public static Finding.Builder secondCluster(String evidence) {
+        return Finding.newBuilder()
+                .setCheck("second-cluster")
+                .setCritical(true)
+                .setSummary("There is a second cluster")
+                .setEvidence(evidence)
+                .setAdvice(
+                        "The two exchange no data, so clients that reach both see different keys. If an address belongs to an unrelated cluster, correct it. "
+                                + "Otherwise decide which one has the right data, stop the members of the other, move their data directories aside, and add them again.");
     }
 
     Observation of(MemberStatus member) {
@@ -53,14 +67,13 @@ public record Diagnosis(
     }
 
     String name(MemberStatus member) {
-        return name(member.getMember().getID());
+        return Survivors.name(member);
     }
 
     String name(long id) {
         return status.getMembersList().stream()
-                .map(MemberStatus::getMember)
-                .filter(member -> member.getID() == id && !member.getName().isEmpty())
-                .map(Member::getName)
+                .filter(member -> member.getMember().getID() == id)
+                .map(this::name)
                 .findAny()
                 .orElse(Long.toHexString(id));
     }
@@ -69,7 +82,21 @@ public record Diagnosis(
         return name(status.getHeader().getMemberId());
     }
 
-    String compactCommand() {
-        return "actdctl compaction --physical " + status.getHeader().getRevision();
+    /** Extends the advice of a finding about space with a compaction, which stops short of any mass delete. */
+    Finding.Builder withCompaction(Finding.Builder finding) {
+        long current = status.getHeader().getRevision();
+        long revision = massDeletes.isEmpty() ? current : massDeletes.get(0).afterRevision();
+        finding.setAdvice(finding.getAdvice()
+                + (massDeletes.isEmpty()
+                        ? " A compaction frees the space of deleted keys and old versions, but no earlier change can be undone afterwards."
+                        : " A compaction beyond revision " + revision
+                                + " makes the mass delete final. Only if that was intended, compact at revision "
+                                + current + " to free its space."));
+        long compacted = observations
+                .getOrDefault(status.getHeader().getMemberId(), Observation.NONE)
+                .report()
+                .getResources()
+                .getCompactedRevision();
+        return revision > compacted ? finding.addCommands("actdctl compaction --physical " + revision) : finding;
     }
 }

@@ -12,15 +12,30 @@ final class Findings {
 
     /** Adds a warning, which the caller completes. */
     Finding.Builder add(String check, String summary) {
-        var finding = Finding.newBuilder().setCheck(check).setSummary(summary);
+        return add(Finding.newBuilder().setCheck(check).setSummary(summary));
+    }
+
+    Finding.Builder add(Finding.Builder finding) {
         all.add(finding);
         return finding;
     }
 
+    /** Without a leader, each advised command of actdctl would fail, or repeat what the findings say. */
+    void removeCommandsThatNeedALeader() {
+        for (var finding : all) {
+            var others = finding.getCommandsList().stream()
+                    .filter(command -> !command.startsWith("actdctl "))
+                    .toList();
+            finding.clearCommands().addAllCommands(others);
+        }
+    }
+
+    /** A mass delete leads the warnings, because the advice of others may make it final. */
     List<Finding> toList() {
         return all.stream()
                 .map(Finding.Builder::build)
                 .sorted(Comparator.comparing((Finding finding) -> !finding.getCritical())
+                        .thenComparing(finding -> !finding.getCheck().equals("mass-delete"))
                         .thenComparing(Finding::getCheck)
                         .thenComparing(Finding::getSummary))
                 .toList();

@@ -110,32 +110,28 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         + ByteSizes.text(resources.getDbSizeInUse()) + " are in use.");
         if (resources.getDbSizeInUse() < resources.getDbSize() / 2) finding.setAdvice("Release the unused space.");
         else
-            finding.setAdvice("Raise --quota-backend-bytes, or delete keys and compact, which discards all history.")
-                    .addCommands("actdctl top --once")
-                    .addCommands(cluster.compactCommand());
+            cluster.withCompaction(finding.setAdvice("Raise --quota-backend-bytes, or delete keys and compact.")
+                    .addCommands("actdctl top --once"));
         finding.addCommands("actdctl defrag --cluster");
     }
 
     private void heap(Resources resources) {
         if (!isNearlyFull(resources.getStateBytes(), resources.getStateLimitBytes())) return;
-        found.add("heap-full", "The heap of " + name() + " is nearly full")
+        cluster.withCompaction(found.add("heap-full", "The heap of " + name() + " is nearly full")
                 .setEvidence("Keys, revisions and leases take " + ByteSizes.text(resources.getStateBytes()) + " of the "
                         + ByteSizes.text(resources.getStateLimitBytes()) + " that they may use.")
-                .setAdvice("Restart it with a larger heap, or delete keys and compact, which discards all history.")
-                .addCommands("ACTD_JAVA_OPTS=-Xmx" + 2 * (resources.getMaxHeapBytes() >> 20) + "m actd FLAGS")
-                .addCommands(cluster.compactCommand());
+                .setAdvice("Restart it with a larger heap, or delete keys and compact.")
+                .addCommands("ACTD_JAVA_OPTS=-Xmx" + 2 * (resources.getMaxHeapBytes() >> 20) + "m actd FLAGS"));
     }
 
     private void disk(Resources resources) {
         long reserve = resources.getDiskReserveBytes();
         if (!resources.hasDiskFreeBytes() || resources.getDiskFreeBytes() >= Math.max(MIN_FREE_BYTES, 2 * reserve))
             return;
-        found.add("disk-full", "The disk of " + name() + " is nearly full")
+        cluster.withCompaction(found.add("disk-full", "The disk of " + name() + " is nearly full")
                 .setEvidence(ByteSizes.text(resources.getDiskFreeBytes()) + " are free"
                         + (reserve > 0 ? ", and writes stop at " + ByteSizes.text(reserve) + "." : "."))
-                .setAdvice(
-                        "Enlarge the volume or delete other files. A compaction discards all history, and frees its space.")
-                .addCommands(cluster.compactCommand());
+                .setAdvice("Enlarge the volume or delete other files."));
     }
 
     /** A short-lived certificate is usually renewed with a third of its lifetime left, which must not be reported. */
@@ -178,7 +174,7 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setEvidence("It causes " + Math.round(100 * busiest.getShare()) + "% of the work with " + rate
                         + " requests per second. In the last " + Math.round(activity.getSeconds()) + " s, "
                         + busiest.getRejections() + " were rejected, and on average " + waiting + " were waiting.")
-                .addCommands("actdctl top --clients");
+                .addCommands("actdctl top --clients --once");
         if (busiest.getClient().startsWith("user:"))
             finding.setAdvice("Stop the client, or limit one of its roles. Limits do not apply to root.")
                     .addCommands("actdctl quota set --role ROLE --max-request-rate RATE");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterStatusResponse;
@@ -31,6 +32,8 @@ class DiagnosisTest {
     private final Map<Long, Observation> seen = new HashMap<>();
     private final List<ClusterEvent> events = new ArrayList<>();
 
+    private final List<MassDelete> deletes = new ArrayList<>();
+
     DiagnosisTest() {
         for (long id = 1; id <= 3; id++) {
             status.addMembersBuilder()
@@ -45,7 +48,7 @@ class DiagnosisTest {
 
     private List<Finding> findings(boolean root) {
         seen.put(1L, new Observation(leader.build(), 0, 0));
-        return new Diagnosis(status.build(), seen, events, 0, Duration.ofSeconds(1), root).findings();
+        return new Diagnosis(status.build(), seen, events, deletes, 0, Duration.ofSeconds(1), root).findings();
     }
 
     private void expect(String... checks) {
@@ -67,6 +70,41 @@ class DiagnosisTest {
         status.getMembersBuilder(2).setReachable(false);
         expect("no-quorum", "unreachable-peer", "unreachable-peer");
         assertFalse(findings(true).toString().contains("member remove"));
+    }
+
+    @Test
+    void noQuorum_namesTheSurvivorThatHasAppliedMostAndNoCommandThatNeedsALeader() {
+        status.setLeader(0).addAlarmsBuilder().setAlarm(AlarmType.NOSPACE);
+        status.getMembersBuilder(0).setAppliedIndex(7);
+        status.getMembersBuilder(1).setReachable(false);
+        status.getMembersBuilder(2).setReachable(false);
+        status.addMembersBuilder()
+                .setReachable(true)
+                .setAppliedIndex(8)
+                .getMemberBuilder()
+                .setID(4)
+                .setName("m4")
+                .setIsLearner(true);
+        var text = findings(true).toString();
+        assertTrue(
+                text.contains(
+                        "The missing voters are m2, m3. Of the reachable members, m4 has applied most, up to log entry 8."),
+                text);
+        assertTrue(text.contains("start m4 once with --force-new-cluster"), text);
+        assertFalse(text.contains("actdctl"), text);
+    }
+
+    @Test
+    void massDelete_comesFirstAndNoCompactionPassesIt() {
+        status.getHeaderBuilder().setRevision(99);
+        leader.getResourcesBuilder().setOldRecords(100_000).setDiskFreeBytes(0);
+        deletes.add(new MassDelete(41, 42, 5000, ByteString.copyFromUtf8("-it's\0"), 0));
+        expect("mass-delete", "disk-full");
+        assertEquals(
+                List.of("actdctl undo --to 41 -- '-it'\\''s'", "actdctl compaction --physical 41"),
+                findings(true).stream()
+                        .flatMap(each -> each.getCommandsList().stream())
+                        .toList());
     }
 
     @Test

@@ -52,6 +52,7 @@ public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) imple
             RevisionEvents events = null;
             if (keys.iterator().hasNext()) {
                 var txn = state.store().write();
+                txn.markAsLeaseRevocation();
                 for (var key : keys) txn.delete(KeyRange.of(key, ByteString.EMPTY), leases::detach);
                 events = RevisionEvents.commit(txn);
             }

@@ -1,0 +1,115 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers where the history that is not compacted has many deletes, so that nobody has to scan it for them. It sees each change
+ * once, when it is written or loaded, and needs constant memory.
+ *
+ * <p>A script may delete a folder in many requests. So a revision continues the previous run of deletes if its keys are in the same
+ * folder, and no key was put there meanwhile. A folder is a prefix that ends with a slash.
+ *
+ * <p>Only the writer thread may report changes. Any thread may call {@link #runs}.
+ */
+public final class MassDeletes {
+    private static final int MIN_KEYS = 100;
+    private static final int MAX_RUNS = 16;
+    private static final int MAX_KEY_BYTES = 1024;
+
+    /**
+     * Deletes in the revisions {@code (afterRevision, lastRevision]}.
+     *
+     * @param prefix common to all deleted keys
+     * @param firstKey the key that was deleted first. Like the prefix and {@code lastKey}, it is truncated to 1 KiB
+     */
+    public record Run(
+            long afterRevision,
+            long lastRevision,
+            long keys,
+            ByteString prefix,
+            ByteString firstKey,
+            ByteString lastKey) {
+        /** Returns the prefix up to its last slash; empty if it has none. */
+        public ByteString folder() {
+            int length = prefix.size();
+            while (length > 0 && prefix.byteAt(length - 1) != '/') length--;
+            return prefix.substring(0, length);
+        }
+
+        private Run plus(Run later) {
+            int length = 0;
+            int limit = Math.min(prefix.size(), later.prefix.size());
+            while (length < limit && prefix.byteAt(length) == later.prefix.byteAt(length)) length++;
+            return new Run(
+                    afterRevision,
+                    later.lastRevision,
+                    keys + later.keys,
+                    prefix.substring(0, length),
+                    firstKey,
+                    later.lastKey);
+        }
+    }
+
+    private long compactedRevision;
+
+    /** The deletes of the revision that is being written. */
+    private @Nullable Run uncommitted;
+
+    /** The run that the next revision may continue, if it deletes only in {@link #openFolder}. */
+    private @Nullable Run open;
+
+    private ByteString openFolder = ByteString.EMPTY;
+    private volatile List<Run> runs = List.of();
+
+    MassDeletes() {}
+
+    /** Returns up to 16 runs of at least 100 keys, oldest first. If there were more, small and old ones are omitted. */
+    public List<Run> runs() {
+        return runs;
+    }
+
+    void onPut(ByteString key) {
+        if (open != null && key.startsWith(openFolder)) open = null;
+    }
+
+    void onDelete(long revision, ByteString key) {
+        if (revision <= compactedRevision) return;
+        var kept = key.size() <= MAX_KEY_BYTES
+                ? key
+                : ByteString.copyFrom(key.substring(0, MAX_KEY_BYTES).toByteArray());
+        var single = new Run(revision - 1, revision, 1, kept, kept, kept);
+        uncommitted = uncommitted == null ? single : uncommitted.plus(single);
+    }
+
+    /** Ends a revision. */
+    void onCommit() {
+        var run = uncommitted;
+        if (run == null) return;
+        uncommitted = null;
+        // A much larger delete starts its own run, because its undo should not bring back the keys of an earlier one.
+        if (open != null && run.prefix.startsWith(openFolder) && run.keys <= 2 * open.keys) run = open.plus(run);
+        openFolder = run.folder();
+        open = openFolder.isEmpty() ? null : run;
+        if (run.keys >= MIN_KEYS) publish(run);
+    }
+
+    private void publish(Run run) {
+        var all = new ArrayList<>(runs);
+        all.removeIf(earlier -> earlier.afterRevision == run.afterRevision);
+        if (all.size() == MAX_RUNS)
+            all.remove(Collections.min(all.subList(0, MAX_RUNS / 2), Comparator.comparingLong(Run::keys)));
+        all.add(run);
+        runs = List.copyOf(all);
+    }
+
+    void onCompacted(long revision) {
+        compactedRevision = revision;
+        if (open != null && open.afterRevision < revision) open = null;
+        runs = runs.stream().filter(run -> run.afterRevision >= revision).toList();
+    }
+}
