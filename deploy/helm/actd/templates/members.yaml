@@ -83,7 +83,7 @@ spec:
           lifecycle:
             preStop:
               sleep: {seconds: 5}
-          # The client port stays closed until the member has reached a quorum, so the probes use the metrics port.
+          # The client port serves no probes until the member has reached a quorum, so they use the metrics port.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 5
