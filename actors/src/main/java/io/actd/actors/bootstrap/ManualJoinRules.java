@@ -51,10 +51,7 @@ final class ManualJoinRules implements JoinRules {
         this.disk = disk;
         this.rejoins = rejoins;
         this.peers = peers;
-        this.self = flags.initialMembers().stream()
-                .filter(member -> member.getName().equals(context.flags.name()))
-                .findAny()
-                .orElseThrow();
+        this.self = Objects.requireNonNull(flags.find(context.flags.name()));
         this.clusterId = Bootstrap.clusterId(flags.initialMembers());
     }
 

@@ -216,15 +216,21 @@ final class Running implements StartState {
                 response.getClusterId() == member.cluster().id() && context.addresses.isConfigured(address);
         boolean counts = managed ? isPeer(response) : member.leader() == 0 && (isPeer(response) || ofRecoveredPeer);
         if (!counts) return;
-        var recorded = member.cluster().peerUrlsOf(memberId);
-        var own = Set.copyOf(recorded.isEmpty() ? context.flags.peerUrls() : recorded);
-        boolean replaced = !managed
-                && context.flags.replaceLostDisks()
-                && response.getMembersList().stream()
-                        .anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
+        boolean replaced = context.flags.replaceLostDisks() && isReplaced(member, response);
         var reason = replaced ? new MemberReplacedException() : new MemberRemovedException();
         context.emit(
                 new Stop(replaced ? Stop.Cause.REPLACED : Stop.Cause.REMOVED, String.valueOf(reason.getMessage())));
+    }
+
+    /** Returns whether another member has this one's place. The advertised URLs prove nothing, because addresses can be swapped. */
+    private boolean isReplaced(LocalMember member, ClusterInfoResponse response) {
+        if (!(context.flags.mode() instanceof StartFlags.Manual manual)) return false;
+        var recorded = member.cluster().peerUrlsOf(memberId);
+        var self = manual.find(context.flags.name());
+        var own = Set.copyOf(recorded.isEmpty() && self != null ? self.getPeerURLsList() : recorded);
+        return !own.isEmpty()
+                && response.getMembersList().stream()
+                        .anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
     }
 
     // ---- decisions

@@ -1,5 +1,6 @@
 package io.actd.actors.bootstrap;
 
+import com.google.common.collect.Iterables;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ProcessFlags;
 import java.time.Duration;
@@ -36,7 +37,13 @@ public record StartFlags(
             boolean existing,
             int maxLearners,
             BiPredicate<List<String>, List<String>> sameAddresses)
-            implements Mode {}
+            implements Mode {
+        /** Returns the initial member of this name, or null. */
+        @Nullable
+        Member find(String name) {
+            return Iterables.find(initialMembers, member -> member.getName().equals(name), null);
+        }
+    }
 
     /** The leader accepts any process that has these flags, except for its name and URLs. */
     public record Managed(ProcessFlags process) implements Mode {}

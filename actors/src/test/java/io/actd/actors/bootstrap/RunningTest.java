@@ -208,6 +208,11 @@ class RunningTest {
         var removed = start(2, "b", "b");
         fixture.runSeconds(1);
         assertEquals(Stop.Cause.REMOVED, removed.only(Stop.class).cause());
+
+        members = peer.getMembersList();
+        var atAnotherMembersUrl = start(2, "c", "c");
+        fixture.runSeconds(1);
+        assertEquals(Stop.Cause.REMOVED, atAnotherMembersUrl.only(Stop.class).cause());
     }
 
     @Test
