@@ -8,7 +8,6 @@ import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -36,25 +35,12 @@ final class WebSocket {
                 if (cookie.startsWith(COOKIE)) metadata.add("token", cookie.substring(COOKIE.length()));
             }
         });
-        var flow = flow(JsonHeaders.of(request, metadata).caller(), responses);
+        var caller = JsonHeaders.of(request, metadata).caller();
+        var flow = Flow.of(ByteString.class)
+                .prefixAndTail(0)
+                .flatMapConcat(frames -> responses.apply(frames.second(), caller));
         return HttpResponse.create()
                 .withStatus(StatusCodes.SWITCHING_PROTOCOLS)
                 .addAttribute(Exchanges.WEB_SOCKET, new Exchanges.WebSocketFlow(flow, bearer ? BEARER : null));
-    }
-
-    /** Completes when the client closes the socket, even if responses are pending. */
-    private static Flow<ByteString, MessagePart, ?> flow(
-            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<MessagePart, ?>> responses) {
-        return Flow.lazyFlow(() -> {
-            var open = KillSwitches.shared("web-socket");
-            return Flow.of(ByteString.class)
-                    .watchTermination((none, closed) -> {
-                        closed.whenComplete((done, failure) -> open.shutdown());
-                        return none;
-                    })
-                    .prefixAndTail(0)
-                    .flatMapConcat(frames -> responses.apply(frames.second(), caller))
-                    .via(open.flow());
-        });
     }
 }

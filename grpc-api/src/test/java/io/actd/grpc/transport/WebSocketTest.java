@@ -57,7 +57,7 @@ class WebSocketTest {
             for (int i = 0; i < 10; i++) calls.put("k" + i, "v".repeat(1_000_000));
             socket.setReceiveBufferSize(4096); // so that the member is still writing when the ping arrives
             socket.connect(new InetSocketAddress("127.0.0.1", server.port()));
-            var in = upgrade(socket);
+            var in = upgrade(socket, "/v3/watch");
             send(socket, TEXT, "{\"create_request\":{\"key\":\"aw==\",\"range_end\":\"bA==\",\"prev_kv\":true}}");
             assertTrue(payload(in, header(in, TEXT)).contains("created"));
 
@@ -74,8 +74,22 @@ class WebSocketTest {
         }
     }
 
-    private static DataInputStream upgrade(Socket socket) throws IOException {
-        var request = "GET /v3/watch HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
+    @Test
+    void streamWithOneRequest_continuesAfterThatRequestWasRead(@TempDir Path dir) throws Exception {
+        try (var server = TestServer.start(dir);
+                var socket = new Socket("127.0.0.1", server.port())) {
+            var calls = new TestCalls(server);
+            var in = upgrade(socket, "/v3/election/observe");
+            send(socket, TEXT, "{\"name\":\"ZQ==\"}");
+            for (int version = 1; version <= 20; version++) {
+                calls.put("e/leader", "proclaimed");
+                assertTrue(payload(in, header(in, TEXT)).contains("\"version\":\"" + version + "\""));
+            }
+        }
+    }
+
+    private static DataInputStream upgrade(Socket socket, String path) throws IOException {
+        var request = "GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
                 + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(US_ASCII));
         var in = new DataInputStream(socket.getInputStream());
