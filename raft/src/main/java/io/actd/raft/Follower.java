@@ -13,6 +13,9 @@ import java.util.List;
  * when the leader is silent.
  */
 final class Follower implements Role {
+    /** A forwarded read can take three round trips: one to the leader, the heartbeat round in flight, and its own round. */
+    private static final int READ_ELECTION_TIMEOUTS = 2;
+
     private final RaftState state;
     private final ForwardedReads reads;
     private final int electionTimeoutTicks;
@@ -38,7 +41,7 @@ final class Follower implements Role {
     @Override
     public Role tick() {
         elapsedTicks++;
-        reads.tick(state.config().electionTicks()).forEach(this::dropRead);
+        reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks()).forEach(this::dropRead);
         if (elapsedTicks < electionTimeoutTicks) {
             return this;
         }

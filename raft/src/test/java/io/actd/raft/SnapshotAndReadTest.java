@@ -351,7 +351,8 @@ class SnapshotAndReadTest {
         assertEquals(1, changed.seen(Effect.ReadDropped.class).size());
         var silent = SingleNodeFixture.inTerm(1);
         silent.receive(silent.heartbeat(0)).on(new Event.ReadIndex(7));
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 20; i++) { // two election timeouts
+            assertEquals(0, silent.seen(Effect.ReadDropped.class).size());
             silent.tick(1).receive(silent.heartbeat(0));
         }
         assertEquals(1, silent.seen(Effect.ReadDropped.class).size());
