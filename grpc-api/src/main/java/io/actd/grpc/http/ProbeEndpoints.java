@@ -103,7 +103,8 @@ record ProbeEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSup
         for (var result : results) {
             metrics.recordProbe(type, result.check(), result.ok());
             ok &= result.ok();
-            if (!result.ok() || !result.check().equals(MEMBERSHIP) || results.size() == 1) lines.append(result.line());
+            if (!result.ok() || !result.check().equals(MEMBERSHIP) || path.endsWith(MEMBERSHIP))
+                lines.append(result.line());
         }
         if (type.equals("readyz") && !serving.getAsBoolean()) {
             ok = false;
