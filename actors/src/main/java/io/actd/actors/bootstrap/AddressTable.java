@@ -3,6 +3,7 @@ package io.actd.actors.bootstrap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.actd.protocol.join.ClusterInfoResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class AddressTable {
     /** Any process that reaches the peer port can name addresses, so their number and length are limited. */
     private static final int MAX_LEARNED = 256;
+
+    private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private static final class Entry {
         boolean configured;
@@ -40,11 +43,14 @@ final class AddressTable {
 
     private final Map<String, Entry> entries = new TreeMap<>();
 
-    /** Replaces the configured addresses. */
-    void configure(Set<String> addresses) {
+    /** Replaces the configured addresses, and drops the learned ones that nobody has named for a while. */
+    void update(Set<String> addresses, long nowNanos) {
         addresses.forEach(address -> entries.computeIfAbsent(address, absent -> new Entry()));
         entries.forEach((address, entry) -> entry.configured = addresses.contains(address));
-        entries.values().removeIf(entry -> !entry.configured && entry.learnedNanos == null && !entry.inFlight);
+        entries.values()
+                .removeIf(entry -> !entry.configured
+                        && !entry.inFlight
+                        && (entry.learnedNanos == null || nowNanos - entry.learnedNanos > RETENTION.toNanos()));
     }
 
     /** Adds the peer URLs of one process as far as the limits allow, and returns those that the table now has. */
@@ -63,12 +69,6 @@ final class AddressTable {
         if (select(entry -> !entry.configured).size() < MAX_LEARNED) return true;
         var silent = select(entry -> !entry.configured && !entry.inFlight && entry.error != null);
         return !silent.isEmpty() && entries.remove(silent.getFirst()) != null;
-    }
-
-    /** Forgets that addresses were learned, if that was last before this time. */
-    void expire(long beforeNanos) {
-        for (var entry : entries.values())
-            if (entry.learnedNanos != null && entry.learnedNanos - beforeNanos < 0) entry.learnedNanos = null;
     }
 
     List<String> all() {

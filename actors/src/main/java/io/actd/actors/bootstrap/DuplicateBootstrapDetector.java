@@ -33,13 +33,18 @@ record DuplicateBootstrapDetector(
         LIVE_CLUSTER
     }
 
-    /** Evaluates the response of a process that is not a member of this member's cluster, with manual membership. */
-    public Evidence evidence(ClusterInfoResponse response) {
+    /**
+     * Evaluates the response of a process that is not a member of this member's cluster, with manual membership.
+     *
+     * @param expected see {@link StartContext#isExpectedBy}
+     */
+    public Evidence evidence(ClusterInfoResponse response, boolean expected) {
         // Only an incarnation that was bootstrapped, and has not gained a voter since, can be a duplicate.
         if (voters.isEmpty() || !incarnation.initialDisks().keySet().containsAll(voters) || !response.getReady())
             return Evidence.NONE;
         var other = ClusterDescription.of(response);
-        if (other.id() != clusterId || other.incarnation().id() == incarnation.id()) return Evidence.NONE;
+        if (other.incarnation().id() == incarnation.id()) return Evidence.NONE;
+        if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;
         return other.members().stream().anyMatch(member -> isPredecessor(member, other))
                 ? liveness(response)
                 : ifRecovered(other);

@@ -76,12 +76,13 @@ final class Joining implements StartState {
 
     @Override
     public void onConnected(Query query) {
-        peers.onConnected(query.address());
+        if (context.addresses.isConfigured(query.address())) peers.onConnected(query.address());
     }
 
+    /** Any server may run at a URL that another process advertises by mistake, so only a configured address is waited for. */
     @Override
     public void onFailure(Query query, boolean connected) {
-        if (connected) peers.onTimeout(query.address());
+        if (connected && context.addresses.isConfigured(query.address())) peers.onTimeout(query.address());
         else peers.onUnreachable(query.address());
     }
 

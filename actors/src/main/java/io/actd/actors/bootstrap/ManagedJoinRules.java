@@ -97,8 +97,7 @@ final class ManagedJoinRules implements JoinRules {
     /** The sender may be a member that discovery does not find, and that this process cannot dial. */
     @Override
     public void onRequest(ClusterInfoRequest request) {
-        if (request.hasIncarnation() && request.hasToken() && request.getToken().equals(flags.getToken()))
-            onFound(request.getIncarnation());
+        if (request.hasIncarnation() && request.getToken().equals(flags.getToken())) onFound(request.getIncarnation());
     }
 
     private void onFound(ClusterIncarnation incarnation) {

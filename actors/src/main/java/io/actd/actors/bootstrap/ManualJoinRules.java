@@ -60,6 +60,7 @@ final class ManualJoinRules implements JoinRules {
         long id = response.hasBootstrapping() ? response.getBootstrapping().getClusterId() : response.getClusterId();
         boolean own = id == 0
                 || id == clusterId
+                || context.isExpectedBy(response)
                 || response.getIncarnation().containsInitialDisks(self.getID())
                 || (flags.existing() && response.hasIncarnation() && context.addresses.isConfigured(address));
         return own

@@ -41,9 +41,6 @@ final class Running implements StartState {
     /** How long a member that has caught up waits for the response of an unknown process that has made contact. */
     private static final Duration MAX_SERVE_DELAY = Duration.ofSeconds(5);
 
-    /** How long an address that another process has named is kept. */
-    private static final Duration LEARNED_RETENTION = Duration.ofMinutes(1);
-
     private final StartContext context;
     private final long memberId;
     private final boolean managed;
@@ -95,8 +92,11 @@ final class Running implements StartState {
 
     @Override
     public void onTick() {
-        context.addresses.expire(context.now.nanos() - LEARNED_RETENTION.toNanos());
         var member = member();
+        if (hasOnlyOldPeers()) {
+            context.addresses.learn(context.flags.peerUrls(), context.now.nanos());
+            context.flags.peerUrls().stream().filter(ownAddresses()::contains).forEach(context.reachedAt::add);
+        }
         var all = context.addresses.all();
         var due = member == null ? all : due(member);
         searching = !due.isEmpty();
@@ -194,7 +194,8 @@ final class Running implements StartState {
         return response.getReady()
                 && !isPeer(response)
                 && (response.getClusterId() == member.cluster().id()
-                        || (managed && context.addresses.isConfigured(address)));
+                        || context.isExpectedBy(response)
+                        || ((managed || incarnation().isRecovered()) && context.addresses.isConfigured(address)));
     }
 
     private boolean isCopy(ClusterInfoResponse response) {
@@ -254,13 +255,24 @@ final class Running implements StartState {
         return this;
     }
 
-    /** Peers of release 0.2.0 do not dial back. If there are no others, a rolling upgrade has to go on without this check. */
     private boolean isReachable(LocalMember member) {
-        var peers = context.responses().values().stream().filter(this::isPeer).toList();
+        var recorded = member.cluster().peerUrlsOf(memberId);
         return reachable
-                || (!peers.isEmpty() && peers.stream().allMatch(response -> response.getProcessId() == 0))
                 || member.voters().stream().allMatch(voter -> voter == memberId)
-                || !Collections.disjoint(context.reachedAt, member.cluster().peerUrlsOf(memberId));
+                || !Collections.disjoint(context.reachedAt, recorded)
+                || (hasOnlyOldPeers()
+                        && (!Collections.disjoint(context.flags.peerUrls(), recorded)
+                                || !Collections.disjoint(ownAddresses(), recorded)));
+    }
+
+    /** Peers of release 0.2.0 do not dial back. While there are no others, the best evidence for a URL is that it leads here from here. */
+    private boolean hasOnlyOldPeers() {
+        var peers = context.responses().values().stream().filter(this::isPeer).toList();
+        return !peers.isEmpty() && peers.stream().allMatch(response -> response.getProcessId() == 0);
+    }
+
+    private Set<String> ownAddresses() {
+        return Maps.filterValues(context.addresses.responses(), context::isOwn).keySet();
     }
 
     private void checkDuplicateBootstrap(LocalMember member) {
@@ -281,7 +293,9 @@ final class Running implements StartState {
                     .anyMatch(each -> each.getPeerURLsList().contains(address));
             if (isPeer(response) || (!managed && ofMember)) return;
             boolean stops =
-                    switch (managed ? detector.managedEvidence(response) : detector.evidence(response)) {
+                    switch (managed
+                            ? detector.managedEvidence(response)
+                            : detector.evidence(response, context.isExpectedBy(response))) {
                         case NONE -> false;
                         case STALE_PEER -> member.caughtUp() && !member.hasWrites();
                         case LIVE_CLUSTER -> true;

@@ -32,6 +32,9 @@ final class StartContext {
 
     Snapshot now;
 
+    /** The ID of the recovered incarnation that has last contacted this process at an address from its own flags; 0 if none has. */
+    private long expectedBy;
+
     private final List<Effect> effects = new ArrayList<>();
     private String dialBackErrors = "";
 
@@ -50,7 +53,7 @@ final class StartContext {
         var member = snapshot.member();
         if (member != null && member.cluster().members().size() > 1)
             member.cluster().members().forEach(each -> configured.addAll(each.getPeerURLsList()));
-        addresses.configure(configured);
+        addresses.update(configured, snapshot.nanos());
     }
 
     void emit(Effect effect) {
@@ -68,10 +71,11 @@ final class StartContext {
     /** Adds the fields that every request has, and sends the request unless one to this address is in flight. */
     void ask(String address, ClusterInfoRequest.Builder request, boolean dialBack, int bootstrapRound) {
         if (!addresses.beginRequest(address)) return;
-        request.setProcessId(processId).setAddress(address).setAddressIsConfigured(addresses.isConfigured(address));
+        request.setToken(flags.token())
+                .setProcessId(processId)
+                .setAddress(address)
+                .setAddressIsConfigured(addresses.isConfigured(address));
         if (dialBack) request.addAllDialBackUrls(flags.peerUrls());
-        var managed = flags.managed();
-        if (managed != null) request.setToken(managed.getToken());
         emit(new Ask(new Query(request.build(), bootstrapRound)));
     }
 
@@ -82,6 +86,23 @@ final class StartContext {
     /** Returns the latest response from each address that responds, except for those of this process itself. */
     Map<String, ClusterInfoResponse> responses() {
         return Maps.filterValues(addresses.responses(), response -> !isOwn(response));
+    }
+
+    /** Records what the request of another process tells about this one. */
+    void onRequest(ClusterInfoRequest request) {
+        if (flags.peerUrls().contains(request.getAddress())) reachedAt.add(request.getAddress());
+        var incarnation = ClusterDescription.decode(request.getIncarnation());
+        if (incarnation.isRecovered()
+                && request.getAddressIsConfigured()
+                && request.getToken().equals(flags.token())) expectedBy = incarnation.id();
+    }
+
+    /**
+     * Returns whether the responder is the survivor of a recovery that has the same token, and whose flags name this process. Such a
+     * cluster is the one that this process belongs to, even if the members have moved and the flags now give another cluster ID.
+     */
+    boolean isExpectedBy(ClusterInfoResponse response) {
+        return expectedBy != 0 && response.getIncarnation().getId() == expectedBy;
     }
 
     void onResponse(String address, ClusterInfoResponse response) {

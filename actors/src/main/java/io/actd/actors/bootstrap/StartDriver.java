@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,7 @@ public final class StartDriver {
     private @Nullable StartProtocol protocol;
     private @Nullable DiskIdentity disk;
     private boolean rejoins;
+    private List<String> formerPeerUrls = List.of();
     private @Nullable MemberApi member;
     private boolean caughtUp;
     private boolean discovering;
@@ -125,9 +127,8 @@ public final class StartDriver {
                     : former.incarnation().id();
             rejoins = true;
             disk = DiskIdentity.generate(environment, flags.name());
-            var rejoining = StartProtocol.rejoin(flags, processId, snapshot(), disk, incarnationId);
-            formerPeerUrls.forEach(url -> onContacted(List.of(url)));
-            return rejoining;
+            this.formerPeerUrls = formerPeerUrls;
+            return StartProtocol.rejoin(flags, processId, snapshot(), disk, incarnationId);
         });
     }
 
@@ -211,7 +212,8 @@ public final class StartDriver {
             host.discover()
                     .thenAccept(addresses -> execute(() -> {
                         discovering = false;
-                        step(new StartProtocol.Discovered(addresses));
+                        step(new StartProtocol.Discovered(Stream.concat(addresses.stream(), formerPeerUrls.stream())
+                                .toList()));
                     }));
         }
         step(new StartProtocol.Tick());
@@ -289,6 +291,7 @@ public final class StartDriver {
                     .addKeyValue("cluster-id", MemberIds.hex(start.clusterId()))
                     .log("found the cluster to join");
         if (rejoins) host.setFilesAside();
+        formerPeerUrls = List.of();
         record(start.incarnation());
         host.startMember(start);
     }

@@ -49,7 +49,7 @@ public final class StartProtocol {
     /** The flags currently lead to these addresses. The protocol decides nothing before the first such event. */
     public record Discovered(List<String> addresses) implements Event {}
 
-    /** A member of another incarnation has dialed from these peer URLs, or former peers of this process had them. */
+    /** A member of another incarnation has dialed from these peer URLs. */
     public record Contacted(List<String> peerUrls) implements Event {}
 
     /** A request has arrived. Answer it with {@link #response} afterwards. */
@@ -185,7 +185,7 @@ public final class StartProtocol {
 
     private void onRequested(ClusterInfoRequest request) {
         if (request.getProcessId() == context.processId) return;
-        if (context.flags.peerUrls().contains(request.getAddress())) context.reachedAt.add(request.getAddress());
+        context.onRequest(request);
         state.onRequest(request);
         dialBack(request.getDialBackUrlsList());
     }

@@ -27,12 +27,14 @@ class DuplicateBootstrapDetectorTest {
     private String urlInOther = URL;
     private long diskInOther = 10;
     private boolean hasLeader = true;
+    private boolean expected;
     private long uptimeSeconds = 1;
 
     private Evidence evidence() {
         var member = Member.newBuilder().setID(1).addPeerURLs(urlInOther).build();
         var cluster = new ClusterDescription(otherClusterId, "", List.of(member), other, Map.of(1L, diskInOther));
-        return new DuplicateBootstrapDetector(7, own, 11, voters, Set.of(URL), age).evidence(response(cluster));
+        return new DuplicateBootstrapDetector(7, own, 11, voters, Set.of(URL), age)
+                .evidence(response(cluster), expected);
     }
 
     @Test
@@ -55,6 +57,15 @@ class DuplicateBootstrapDetectorTest {
     void anotherClusterId_provesNothing() {
         otherClusterId = 8;
         assertEquals(NONE, evidence());
+    }
+
+    @Test
+    void anotherClusterIdAfterARecovery_countsOnlyIfTheSurvivorExpectsThisMember() {
+        otherClusterId = 8;
+        other = Incarnation.forced(5, 1_000);
+        assertEquals(NONE, evidence());
+        expected = true;
+        assertEquals(STALE_PEER, evidence());
     }
 
     @Test

@@ -196,7 +196,7 @@ class IncarnationModelTest {
             var age = Duration.ofMillis(nowSeconds * 1000 - own.incarnation.sinceMillis());
             var evidence = new DuplicateBootstrapDetector(
                             CLUSTER_ID, own.incarnation, 1, voters, Set.of(first.url), age)
-                    .evidence(response);
+                    .evidence(response, false);
             if (evidence == DuplicateBootstrapDetector.Evidence.NONE) return;
             if (own.written && without != Rule.KEEP_WRITES) {
                 first.superseded = evidence == DuplicateBootstrapDetector.Evidence.LIVE_CLUSTER;

@@ -47,6 +47,7 @@ class ManagedJoinTest {
         var process = flags.build();
         return new StartFlags(
                 process.getName(),
+                process.getToken(),
                 process.getPeerUrlsList(),
                 ELECTION_TIMEOUT,
                 true,
@@ -123,6 +124,16 @@ class ManagedJoinTest {
         start("b", "c");
         start("a", flags("a").setPeerUrls(0, url("wrong")), Incarnation.UNKNOWN);
         assertAllWait("no other member has reached this one at its peer URLs http://wrong (http://wrong: no response)");
+    }
+
+    @Test
+    void wrongUrlLedToAnotherServerAndIsCorrected_theBootstrapGoesOn() {
+        fixture.hung.add(url("wrong"));
+        start("b", "c");
+        start("a", flags("a").setPeerUrls(0, url("wrong")), Incarnation.UNKNOWN);
+        assertAllWait("no other member has reached this one");
+        start("a");
+        assertBootstrapped();
     }
 
     @Test

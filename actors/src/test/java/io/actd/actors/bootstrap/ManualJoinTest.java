@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Process b has no WAL and manual membership. Its {@code --initial-cluster} names a, b and c (spec OP-35, OP-36). */
 class ManualJoinTest {
@@ -40,13 +42,14 @@ class ManualJoinTest {
     private final StartFixture fixture = new StartFixture();
     private boolean existing = true;
     private int maxLearners = 1;
+    private String token = "token";
 
     private StartFlags flags(String name) {
         // The name "alias" resolves to the address of a.
         var mode =
                 new StartFlags.Manual(INITIAL, existing, maxLearners, (one, other) -> Set.of(urls("a"), urls("alias"))
                         .equals(new HashSet<>(List.of(one, other))));
-        return new StartFlags(name, urls(name), ELECTION_TIMEOUT, true, false, mode);
+        return new StartFlags(name, token, urls(name), ELECTION_TIMEOUT, true, false, mode);
     }
 
     private Process start(String name) {
@@ -90,22 +93,39 @@ class ManualJoinTest {
                 each.only(StartMember.class).incarnation().id()));
     }
 
+    /** The cluster has another ID than the flags give if its members have moved since its bootstrap. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void survivorThatTheFlagsDoNotNameMakesContact_nobodyBootstraps(boolean moved) {
+        startSurvivor(moved ? 7 : CLUSTER_ID);
+        startOneByOne().forEach(each -> each.assertWaits("add it with \"etcdctl member add\""));
+    }
+
     @Test
-    void survivorThatTheFlagsDoNotNameMakesContact_nobodyBootstraps() {
+    void survivorHasAnotherToken_theNewClusterIsBootstrapped() {
+        startSurvivor(7);
+        token = "new";
+        startOneByOne().forEach(each -> each.only(StartMember.class));
+    }
+
+    private void startSurvivor(long clusterId) {
         existing = false;
+        var wal = new WalMetadata(4, clusterId);
         var survivor = fixture.start(
                 "d",
                 urls("a", "b", "c"),
-                (id, now) -> StartProtocol.restart(
-                        flags("d"), id, now, new WalMetadata(4, CLUSTER_ID), Incarnation.UNKNOWN));
+                (id, now) -> StartProtocol.restart(flags("d"), id, now, wal, Incarnation.UNKNOWN));
         var cluster =
-                new ClusterDescription(CLUSTER_ID, "", List.of(member(4, "d")), Incarnation.forced(5, 2), Map.of());
+                new ClusterDescription(clusterId, "", List.of(member(4, "d")), Incarnation.forced(5, 2), Map.of());
         survivor.member = new LocalMember(cluster, Set.of(4L), 4, Set.of(), true, false, true);
+    }
+
+    private List<Process> startOneByOne() {
         var first = start("a");
         fixture.runSeconds(1);
         var all = List.of(first, start("b"), start("c"));
         fixture.runSeconds(3);
-        all.forEach(each -> each.assertWaits("add it with \"etcdctl member add\""));
+        return all;
     }
 
     @Test

@@ -5,6 +5,7 @@ import static io.actd.actors.bootstrap.StartFixture.member;
 import static io.actd.actors.bootstrap.StartFixture.url;
 import static io.actd.actors.bootstrap.StartFixture.urls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Sets;
@@ -48,7 +49,7 @@ class RunningTest {
         var mode = managed
                 ? new StartFlags.Managed(process)
                 : new StartFlags.Manual(List.of(), false, 1, (one, other) -> false);
-        var flags = new StartFlags(process.getName(), urls(advertised), ELECTION_TIMEOUT, true, false, mode);
+        var flags = new StartFlags(process.getName(), "", urls(advertised), ELECTION_TIMEOUT, true, false, mode);
         var started = fixture.start(
                 listen,
                 urls(discovered),
@@ -142,6 +143,19 @@ class RunningTest {
         two.member = new LocalMember(cluster(INCARNATION), Set.of(1L, 2L, 3L), 1, Set.of(1L), true, false, false);
         fixture.runSeconds(1);
         assertEquals("", two.protocol.notReadyReason());
+    }
+
+    @Test
+    void upgradedMemberHasMovedAmongPeersOfRelease020_recordsAUrlThatItCanDialItselfBeforeItIsReady() {
+        fixture.respond("a", cluster(INCARNATION)).clearProcessId();
+        for (var advertised : List.of("wrong", "y")) {
+            var two = start(2, "y", advertised);
+            two.member = new LocalMember(cluster(INCARNATION), Set.of(1L, 2L, 3L), 1, Set.of(1L), true, false, false);
+            fixture.runSeconds(3);
+            assertNotEquals("", two.protocol.notReadyReason());
+            assertEquals(
+                    advertised.equals("y") ? Set.of(new MemberChange.Update(2, urls("y"))) : Set.of(), changes(two));
+        }
     }
 
     @Test

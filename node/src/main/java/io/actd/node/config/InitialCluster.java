@@ -118,6 +118,7 @@ public final class InitialCluster {
                         InitialCluster::isSameAddresses);
         return new StartFlags(
                 config.name(),
+                bootstrap.token(),
                 MemberIdentity.texts(config.urls().advertisedPeers()),
                 config.member().electionTimeout(),
                 bootstrap.replaceLostDisks(),

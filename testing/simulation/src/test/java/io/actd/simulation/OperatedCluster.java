@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -112,15 +113,24 @@ final class OperatedCluster implements AutoCloseable {
 
     /** Repeats the request on the leader until it succeeds. */
     void call(Message request) {
+        call(Host::isLeader, request);
+    }
+
+    /** Repeats the request on this host until it succeeds. */
+    void callOn(Host host, Message request) {
+        call(host::equals, request);
+    }
+
+    private void call(Predicate<Host> target, Message request) {
         var done = new AtomicBoolean();
-        for (int attempt = 0; attempt < 30 && !done.get(); attempt++) {
+        for (int attempt = 0; attempt < 10 && !done.get(); attempt++) {
             hosts.stream()
-                    .filter(Host::isLeader)
+                    .filter(target)
                     .map(Host::server)
                     .filter(Objects::nonNull)
                     .forEach(server -> server.process()
                             .submit("api", () -> server.call(request).thenRun(() -> done.set(true))));
-            runUntil(2, done::get);
+            runUntil(8, done::get);
         }
         assertTrue(done.get(), () -> "a request has failed; " + this);
     }

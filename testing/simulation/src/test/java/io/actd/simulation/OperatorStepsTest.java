@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSettings;
@@ -227,10 +229,15 @@ class OperatorStepsTest {
     /** The round trip takes 600 ms with the default election timeout, and twice as long with a longer one. */
     @ParameterizedTest
     @CsvSource({"300, 1000", "600, 3000"})
-    void membersAreFarApart_aDrainedVoterIsReplaced(int latencyMillis, int electionTimeoutMillis) {
+    void membersAreFarApart_aReplicaReadsAndReplacesADrainedVoter(int latencyMillis, int electionTimeoutMillis) {
         try (var cluster = new OperatedCluster(
                 FIRST, true, 4, Duration.ofMillis(latencyMillis), Duration.ofMillis(electionTimeoutMillis))) {
             cluster.start();
+            cluster.callOn(
+                    cluster.hosts.getLast(),
+                    RangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("any"))
+                            .build());
             cluster.call(MemberDrainRequest.newBuilder().setName("m1").build());
             cluster.await("the drained member has left", 90, () -> !cluster.hosts
                     .getFirst()

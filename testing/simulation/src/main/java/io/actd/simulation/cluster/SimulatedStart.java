@@ -53,7 +53,7 @@ final class SimulatedStart implements StartDriver.Host {
         this.environment = environment;
         this.thread = process.new Lock();
         var urls = List.of(host.addresses().advertised());
-        var flags = new StartFlags(host.name(), urls, config.electionTimeout(), true, forceNewCluster, mode(urls));
+        var flags = new StartFlags(host.name(), "", urls, config.electionTimeout(), true, forceNewCluster, mode(urls));
         this.driver = new StartDriver(flags, config, environment, this);
     }
 
