@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,27 +13,28 @@ import org.jspecify.annotations.Nullable;
  * once, when it is written or loaded, and needs constant memory.
  *
  * <p>A script may delete a folder in many requests. So a revision continues the previous run of deletes if its keys are in the same
- * folder, and no key was put there meanwhile. A folder is a prefix that ends with a slash.
+ * folder, and no key was put there meanwhile. A folder is a prefix that ends with a slash. A run can grow from one subfolder to its parent.
  *
  * <p>Only the writer thread may report changes. Any thread may call {@link #runs}.
  */
 public final class MassDeletes {
     private static final int MIN_KEYS = 100;
     private static final int MAX_RUNS = 16;
+    private static final int MAX_SAMPLES = 32;
     private static final int MAX_KEY_BYTES = 1024;
 
     /**
      * Deletes in the revisions {@code (afterRevision, lastRevision]}.
      *
      * @param prefix common to all deleted keys
-     * @param firstKey the key that was deleted first. Like the prefix and {@code lastKey}, it is truncated to 1 KiB
+     * @param sampleKeys up to 32 of the deleted keys, from the first on. Like the prefix and {@code lastKey}, they are truncated to 1 KiB
      */
     public record Run(
             long afterRevision,
             long lastRevision,
             long keys,
             ByteString prefix,
-            ByteString firstKey,
+            List<ByteString> sampleKeys,
             ByteString lastKey) {
         /** Returns the prefix up to its last slash; empty if it has none. */
         public ByteString folder() {
@@ -45,12 +47,19 @@ public final class MassDeletes {
             int length = 0;
             int limit = Math.min(prefix.size(), later.prefix.size());
             while (length < limit && prefix.byteAt(length) == later.prefix.byteAt(length)) length++;
+            // One more sample whenever the number of keys has doubled.
+            boolean doubled = Long.highestOneBit(keys + later.keys) > keys;
+            var samples = doubled
+                    ? Stream.concat(sampleKeys.stream(), Stream.of(later.lastKey))
+                            .limit(MAX_SAMPLES)
+                            .toList()
+                    : sampleKeys;
             return new Run(
                     afterRevision,
                     later.lastRevision,
                     keys + later.keys,
                     prefix.substring(0, length),
-                    firstKey,
+                    samples,
                     later.lastKey);
         }
     }
@@ -60,7 +69,7 @@ public final class MassDeletes {
     /** The deletes of the revision that is being written. */
     private @Nullable Run uncommitted;
 
-    /** The run that the next revision may continue, if it deletes only in {@link #openFolder}. */
+    /** The run that the next revision may continue. A put into {@link #openFolder} ends it. */
     private @Nullable Run open;
 
     private ByteString openFolder = ByteString.EMPTY;
@@ -82,7 +91,7 @@ public final class MassDeletes {
         var kept = key.size() <= MAX_KEY_BYTES
                 ? key
                 : ByteString.copyFrom(key.substring(0, MAX_KEY_BYTES).toByteArray());
-        var single = new Run(revision - 1, revision, 1, kept, kept, kept);
+        var single = new Run(revision - 1, revision, 1, kept, List.of(kept), kept);
         uncommitted = uncommitted == null ? single : uncommitted.plus(single);
     }
 
@@ -91,11 +100,19 @@ public final class MassDeletes {
         var run = uncommitted;
         if (run == null) return;
         uncommitted = null;
-        // A much larger delete starts its own run, because its undo should not bring back the keys of an earlier one.
-        if (open != null && run.prefix.startsWith(openFolder) && run.keys <= 2 * open.keys) run = open.plus(run);
+        if (open != null && continues(open, run)) run = open.plus(run);
         openFolder = run.folder();
         open = openFolder.isEmpty() ? null : run;
         if (run.keys >= MIN_KEYS) publish(run);
+    }
+
+    private boolean continues(Run earlier, Run later) {
+        // A much larger delete starts its own run, because its undo should not bring back the keys of an earlier one.
+        if (later.keys > 2 * earlier.keys) return false;
+        if (later.prefix.startsWith(openFolder)) return true;
+        // A few keys beside a large delete must not widen the prefix of its undo.
+        boolean comparable = earlier.keys < MIN_KEYS || later.keys >= MIN_KEYS;
+        return comparable && earlier.plus(later).folder().size() > 1;
     }
 
     private void publish(Run run) {

@@ -184,7 +184,8 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
 
     /** Nothing is urgent here, so no compaction is advised that would end the chance to undo a recent mistake. */
     private void compaction() {
-        if (!cluster.massDeletes().isEmpty()) return;
+        if (cluster.massDeletes().stream()
+                .anyMatch(delete -> cluster.unixMillis() - delete.unixMillis() < COMPACTION_PERIOD.toMillis())) return;
         if (cluster.recent(ClusterEvent.Kind.COMPACTION, COMPACTION_PERIOD)
                 .findAny()
                 .isPresent()) return;

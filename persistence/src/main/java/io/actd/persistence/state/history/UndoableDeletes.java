@@ -21,7 +21,8 @@ public final class UndoableDeletes {
         var store = state.store();
         return store.massDeletes().stream()
                 .filter(run -> run.keys() >= Math.min(MANY_KEYS, (run.keys() + store.keyCount()) / 10))
-                .filter(run -> !exists(run.firstKey(), store) || !exists(run.lastKey(), store))
+                .filter(run -> !exists(run.lastKey(), store)
+                        || !run.sampleKeys().stream().allMatch(key -> exists(key, store)))
                 .map(run -> {
                     var prefix = prefix(run, store);
                     return new MassDelete(

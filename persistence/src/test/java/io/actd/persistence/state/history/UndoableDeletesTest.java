@@ -72,6 +72,24 @@ class UndoableDeletesTest {
     }
 
     @Test
+    void scriptDeletesManySmallFolders_countsAsOneDeleteOfTheirParent() {
+        for (int i = 0; i < 20; i++) fill("jobs/%02d/".formatted(i), 10, 0);
+        long before = revision();
+        for (int i = 0; i < 20; i++) machine.delete(delete("jobs/%02d/".formatted(i), "jobs/%02d0".formatted(i)));
+        expect("200 under jobs/ after " + before);
+    }
+
+    @Test
+    void onlyTheFirstAndTheLastKeyAreBack_isStillReported() {
+        fill("jobs/", 200, 0);
+        long before = revision();
+        machine.delete(delete("jobs/", "jobs0"));
+        machine.put("jobs/0000", "");
+        machine.put("jobs/0199", "");
+        expect("200 under jobs/ after " + before);
+    }
+
+    @Test
     void keysAreBack_isNotReported() {
         fill("jobs/", 200, 0);
         machine.delete(delete("jobs/", "jobs0"));
