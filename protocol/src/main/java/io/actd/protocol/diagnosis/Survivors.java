@@ -4,6 +4,7 @@ import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** What is left of a cluster without a quorum, as one member sees it. */
@@ -26,10 +27,11 @@ public record Survivors(ClusterStatusResponse status) {
                 .toList();
     }
 
-    /** Among equals, a voter comes first, and then the order of names, so that all members give the same answer. */
+    /** Skips corrupt members. Among equals, a voter comes first, and then the order of names, so that all members give the same answer. */
     Optional<MemberStatus> mostApplied() {
         return status.getMembersList().stream()
                 .filter(each -> each.getAppliedIndex() > 0)
+                .filter(each -> !each.getProblem().toLowerCase(Locale.ROOT).contains("corrupt"))
                 .min(Comparator.comparingLong((MemberStatus each) -> -each.getAppliedIndex())
                         .thenComparing(each -> each.getMember().getIsLearner())
                         .thenComparing(Survivors::name));

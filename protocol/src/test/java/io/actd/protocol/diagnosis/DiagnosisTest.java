@@ -92,6 +92,18 @@ class DiagnosisTest {
                 text);
         assertTrue(text.contains("start m4 once with --force-new-cluster"), text);
         assertFalse(text.contains("actdctl"), text);
+
+        status.getMembersBuilder(3).setProblem("its store is corrupt");
+        assertTrue(findings(true).toString().contains("start m1 once with --force-new-cluster"));
+    }
+
+    @Test
+    void massDelete_delaysTheAdviceToCompactOnlyWhileItIsRecent() {
+        leader.getResourcesBuilder().setOldRecords(100_000);
+        deletes.add(new MassDelete(41, 42, 5000, ByteString.EMPTY, -1000));
+        expect("mass-delete");
+        deletes.set(0, new MassDelete(41, 42, 5000, ByteString.EMPTY, -DAY));
+        expect("mass-delete", "no-compaction");
     }
 
     @Test
