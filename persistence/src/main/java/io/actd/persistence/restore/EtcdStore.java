@@ -50,8 +50,14 @@ public final class EtcdStore {
         try {
             var stored = EtcdMembers.of(db);
             var committed = membersAt(index, disk, db, snapDir, log);
-            for (var entry : tail.entries())
+            for (var entry : tail.entries()) {
+                // actd applies the entries that the store lacks by its own rules, and would start with other members.
+                if (committed.isRejectedPromotion(entry, stored))
+                    throw new IOException(
+                            "etcd has rejected the promotion of a learner in entry " + entry.index()
+                                    + ", and has not stored a later entry. Start etcd again, put any key, stop it, and try again");
                 if (entry.index() <= log.hardState().commitIndex()) committed.apply(entry, stored);
+            }
             return new EtcdStore(log.termAt(index), membersAt(index, disk, db, snapDir, log), committed.all());
         } catch (IllegalArgumentException e) {
             throw new IOException(

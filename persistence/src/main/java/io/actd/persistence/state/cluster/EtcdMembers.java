@@ -108,14 +108,24 @@ public final class EtcdMembers {
 
     private void apply(ConfChange change, EtcdMembers stored) {
         long id = change.getNodeId();
-        if (change.getType() == ConfChange.Type.AddNode && updatedLearners.contains(id) && !stored.hasRaftVoter(id))
-            return;
+        if (isRejectedPromotion(change, stored)) return;
         boolean accepted = stored.table.find(id) != null || stored.table.wasRemoved(id);
         new ConfChangeEvaluator(table, accepted ? Integer.MAX_VALUE : 1)
                 .evaluateManual(change)
                 .run();
         if (change.getType() == ConfChange.Type.UpdateNode
                 && membership().learners().contains(id)) updatedLearners.add(id);
+    }
+
+    /** Returns whether the next entry is a promotion that etcd rejects, although actd would apply it. */
+    public boolean isRejectedPromotion(Entry entry, EtcdMembers stored) {
+        return entry.type() == Entry.Type.CONF_CHANGE
+                && isRejectedPromotion(ConfChanges.parse(entry.payload().bytes()), stored);
+    }
+
+    private boolean isRejectedPromotion(ConfChange change, EtcdMembers stored) {
+        long id = change.getNodeId();
+        return change.getType() == ConfChange.Type.AddNode && updatedLearners.contains(id) && !stored.hasRaftVoter(id);
     }
 
     /** Reads the Raft configuration of a bbolt file, which etcd 3.5 does keep right. etcd 3.4 has none. */
