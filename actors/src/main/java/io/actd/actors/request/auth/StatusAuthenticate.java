@@ -50,9 +50,13 @@ public record StatusAuthenticate(StatusAuthenticateRequest request) implements P
                     EtcdError.VERIFY_ONLY_KEY.throwIf(provider instanceof TokenProvider.Jwt jwt && !jwt.canIssue());
                     var token =
                             TokenProvider.STATUS_PREFIX + settings.passwords().newToken();
-                    state.tokens().add(token, request.getNameBytes());
-                    // A later change of the password revokes the token. An earlier one must not be missed.
                     var user = request.getName();
+                    // All tokens of a user share the name in its record, as the size of the table assumes.
+                    state.tokens()
+                            .add(
+                                    token,
+                                    Objects.requireNonNull(checked.user(user)).getName());
+                    // A later change of the password revokes the token. An earlier one must not be missed.
                     EtcdError.AUTH_FAILED.throwIf(
                             !Objects.equals(checked.user(user), state.auth().user(user)));
                     return AuthenticateResponse.newBuilder()
