@@ -175,7 +175,7 @@ final class Joining implements StartState {
                     + String.join("; ", incarnations)
                     + ". Start the members of the wrong incarnation with empty data directories, or stop them and restart this member";
         if (rejoins && incarnations.isEmpty())
-            return "no member of its cluster responds; if it was the only member, restore a backup";
+            return "no member of its cluster responds. If no other member has the data, restore a backup, or follow the advice in the first warning of this start";
         var reason = rules.waitReason();
         if (reason == null) reason = bootstrapConflict();
         if (reason != null) return reason;

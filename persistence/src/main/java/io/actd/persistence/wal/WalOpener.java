@@ -150,7 +150,7 @@ final class WalOpener {
     private void setAside(Segment segment) throws IOException {
         var aside = directory.resolve(segment.name() + BROKEN);
         LOG.warn(
-                "the WAL was rolled back to an earlier copy; renaming a later segment to {}, which may be deleted",
+                "the WAL was rolled back to an earlier copy; renaming a later segment to {}. Keep it until the member serves the expected data",
                 aside);
         segment.file().close();
         disk.delete(aside);
